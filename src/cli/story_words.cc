@@ -38,7 +38,7 @@ constexpr auto kStateWords = std::to_array<Words>({
     {"database_lost", "cannot reach the database: {error}"},
     {"database_back", "reaches the database again, after {down_ms} ms"},
     {"pool_exhausted", "waits for one of its {connections} database connections"},
-    {"participant_paused", "leaves {participant} alone for a while: {reason}"},
+    {"participant_paused", "cannot reach {participant}: the orders that need it wait"},
     {"participant_back", "asks {participant} again, after {paused_ms} ms"},
     {"leading", "is ready to carry orders out"},
     {"leadership_lost", "no longer leads the executors: {why}"},

@@ -78,6 +78,14 @@ Row row_of(const executor::StatusReply& status, const std::string& address,
   return row;
 }
 
+// The supervisor starts again what has ended, and a process that hangs has not.
+void explain_pause(GroupReport& report, std::string_view participant) {
+  report.why.push_back(absl::StrCat(
+      base::absl_view(participant),
+      " does not answer: accepted orders wait until it does. ./bookstore status shows its process; "
+      "if that runs and hangs, end it with kill -9, and it is started again"));
+}
+
 void explain(GroupReport& report, size_t voters, size_t answering,
              const std::string& format_version) {
   if (report.leader == 0) {
@@ -120,6 +128,8 @@ GroupReport report_group(const std::vector<MemberStatus>& members) {
     report.parked = leader->parked();
     report.format = leader->format();
   }
+  if (leader != nullptr && leader->inventory_paused()) explain_pause(report, "inventory");
+  if (leader != nullptr && leader->payment_paused()) explain_pause(report, "payment");
   std::map<uint64_t, executor::Member> group = group_of(members);
   size_t voters = 0, answering = 0;
   for (const auto& [id, member] : group) voters += member.role() == executor::MEMBER_ROLE_VOTER;

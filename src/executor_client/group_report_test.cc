@@ -1,0 +1,36 @@
+#include "executor_client/group_report.h"
+
+#include "gmock/gmock.h"
+#include "gtest/gtest.h"
+
+namespace bookstore::executor_client {
+namespace {
+
+using ::testing::ElementsAre;
+using ::testing::IsEmpty;
+using ::testing::StartsWith;
+
+contracts::executor::StatusReply leading_alone() {
+  contracts::executor::StatusReply status;
+  status.set_member(1);
+  status.set_leader(true);
+  status.set_leader_id(1);
+  auto& member = *status.add_members();
+  member.set_id(1);
+  member.set_role(contracts::executor::MEMBER_ROLE_VOTER);
+  return status;
+}
+
+TEST(GroupReport, ALeaderThatServesEverybodyIsNoNews) {
+  EXPECT_THAT(report_group({{"a:1", leading_alone()}}).why, IsEmpty());
+}
+
+TEST(GroupReport, ASilentParticipantIsWhyOrdersWait) {
+  auto status = leading_alone();
+  status.set_inventory_paused(true);
+  EXPECT_THAT(report_group({{"a:1", status}}).why,
+              ElementsAre(StartsWith("inventory does not answer: accepted orders wait")));
+}
+
+}  // namespace
+}  // namespace bookstore::executor_client

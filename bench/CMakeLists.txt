@@ -2,7 +2,7 @@
 
 # Orders at a steady rate, when they ended, and what a platform used meanwhile.
 add_library(bench_load STATIC load/disk_probe.cc load/latency_histogram.cc load/load.cc load/load_connection.cc
-  load/order_ends.cc load/own_platform.cc load/platform_reading.cc)
+  load/order_ends.cc load/own_platform.cc load/platform_reading.cc load/schedule.cc load/stretch.cc)
 target_include_directories(bench_load PUBLIC "${CMAKE_SOURCE_DIR}")
 target_link_libraries(bench_load PUBLIC cli)
 
@@ -31,7 +31,7 @@ target_link_libraries(bench_studies PUBLIC catalogue_core platform suggestions)
 # One folder a subject: `./bookstore bench SUBJECT`.
 add_library(bench STATIC
   commands.cc
-  checkout/checkout_bench.cc checkout/checkout_report.cc
+  checkout/checkout_bench.cc checkout/checkout_report.cc checkout/overload_bench.cc
   checks/benched_service.cc checks/fraud_bench.cc checks/verification_bench.cc
   clocks/checker_load.cc clocks/checkers_bench.cc clocks/clock_commands.cc
   clocks/clock_pairs_bench.cc clocks/clocks_bench.cc
@@ -51,6 +51,7 @@ set_target_properties(bookstore_bench PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMA
 
 bookstore_test(NAME bench_test DEPS bench_load bench_studies EXTERNAL rapidcheck
   SRCS load/latency_histogram_test.cc load/load_test.cc load/platform_reading_test.cc
+       load/schedule_test.cc load/stretch_test.cc
        recommend/list_metrics_test.cc recommend/recommendation_study_test.cc
        search/generated_catalogue_test.cc search/ranking_quality_test.cc)
 

@@ -4,6 +4,7 @@
 #include <memory>
 
 #include "bench/checkout/checkout_bench.h"
+#include "bench/checkout/overload_bench.h"
 #include "bench/checks/fraud_bench.h"
 #include "bench/checks/verification_bench.h"
 #include "bench/clocks/clock_commands.h"
@@ -40,15 +41,22 @@ void add_generate_catalogue(CLI::App& app, const ExitCode& exit_code) {
       "./bookstore generate-catalogue --titles 100000 > /tmp/large.csv, then ./bookstore import");
 }
 
-void add_bench_checkout(CLI::App& bench, const ExitCode& exit_code) {
-  auto options = std::make_shared<BenchOptions>();
-  CLI::App* const command =
-      bench.add_subcommand("checkout", "Post orders at a steady rate and measure what they take.");
+void add_benched_platform(CLI::App* command, const std::shared_ptr<BenchOptions>& options) {
   command
       ->add_option("--state", options->state,
                    "measure the platform that runs there: its orders stay, its books are restocked "
                    "(default: one of its own, in a temporary folder)")
       ->type_name("DIR");
+  command->add_option("--model", options->model, "for a platform of its own")->type_name("DIR");
+  command->add_flag("--own-model", options->own_model, "the model is not the pinned one");
+  command->add_flag("--json", options->as_json, "for programs; progress goes to stderr");
+}
+
+void add_bench_checkout(CLI::App& bench, const ExitCode& exit_code) {
+  auto options = std::make_shared<BenchOptions>();
+  CLI::App* const command =
+      bench.add_subcommand("checkout", "Post orders at a steady rate and measure what they take.");
+  add_benched_platform(command, options);
   command->add_option("--rate", options->rate_per_s, "orders a second, started on time")
       ->capture_default_str()
       ->check(CLI::Range(0.1, 100'000.0))
@@ -71,9 +79,6 @@ void add_bench_checkout(CLI::App& bench, const ExitCode& exit_code) {
       ->check(CLI::Range(1, 10'000));
   command->add_option("--seed", options->seed, "decides which books are ordered")
       ->capture_default_str();
-  command->add_option("--model", options->model, "for a platform of its own")->type_name("DIR");
-  command->add_flag("--own-model", options->own_model, "the model is not the pinned one");
-  command->add_flag("--json", options->as_json, "for programs; progress goes to stderr");
   command->add_flag("--check-causality", options->check_causality,
                     "then read every order's timeline and check its vector clocks");
   command->add_option("--timelines", options->timelines, "and write them all as a ShiViz log")
@@ -87,6 +92,23 @@ void add_bench_checkout(CLI::App& bench, const ExitCode& exit_code) {
       "order\n"
       "rows, five times a second. Exit code 0: measured, and every invariant holds; 2: one is "
       "broken.");
+}
+
+void add_bench_overload(CLI::App& bench, const ExitCode& exit_code) {
+  auto options = std::make_shared<BenchOptions>(BenchOptions{.load_s = 15});
+  CLI::App* const command =
+      bench.add_subcommand("overload", "Offer five times as many orders as can be completed.");
+  add_benched_platform(command, options);
+  command->add_option("--seconds", options->load_s, "before the flood, of it, and after it")
+      ->capture_default_str()
+      ->check(CLI::Range(3, 3'600))
+      ->type_name("S");
+  command->callback([=] { *exit_code = bench_overload(*options); });
+  command->footer(
+      "It finds the most orders a second that the platform completes, then offers 70 % of that,\n"
+      "500 %, and 70 % again, as 'bench checkout' does. Normal again: two seconds in a row with\n"
+      "everybody accepted and at most twice the p99 of before. About two minutes.\n"
+      "Exit code 0: measured, and every invariant holds; 2: one is broken.");
 }
 
 void add_bench_verification(CLI::App& bench, const ExitCode& exit_code) {
@@ -244,6 +266,7 @@ void add_bench(CLI::App& app, const ExitCode& exit_code) {
   CLI::App* const command = app.add_subcommand("bench", "Measure a platform or a part.");
   command->require_subcommand(1);
   add_bench_checkout(*command, exit_code);
+  add_bench_overload(*command, exit_code);
   add_bench_search(*command, exit_code);
   add_bench_recommend(*command, exit_code);
   add_bench_embedding(*command, exit_code);

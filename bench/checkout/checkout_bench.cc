@@ -22,7 +22,6 @@
 namespace bookstore::bench {
 namespace {
 
-constexpr int kBroken = 2;
 constexpr base::DurationMs kQueryMs = 30'000;
 constexpr base::DurationMs kEndMs = 60'000;
 constexpr base::DurationMs kTellEveryMs = 10'000;  // where no line can be redrawn
@@ -33,45 +32,6 @@ constexpr postgres::Statement kEverydayBooks{
     "SELECT book_id, free FROM inventory.published_stock "
     "JOIN catalogue.published_books USING (book_id) "
     "WHERE price_minor BETWEEN 500 AND 2500 ORDER BY book_id LIMIT 200"};
-
-// A platform of the bench's own, in a folder that goes with it.
-class OwnPlatform {
- public:
-  static absl::StatusOr<std::unique_ptr<OwnPlatform>> start(const BenchOptions& options,
-                                                            terminal::Console& console,
-                                                            platform::StopSignal& stop,
-                                                            base::Random& random) {
-    if (options.model.empty())
-      return absl::FailedPreconditionError(
-          "a platform of its own needs --model DIR; './bookstore bench' gives it");
-    std::string folder = "/tmp/bookstore-bench-XXXXXX";
-    if (mkdtemp(folder.data()) == nullptr) return absl::UnavailableError("cannot make " + folder);
-    chmod(folder.c_str(), 0755);  // the database's user must get through
-    BOOKSTORE_ASSIGN_OR_RETURN(const auto port, platform::choose_free_ports({{"http", 0}}, random));
-    platform::PlatformOptions own{.state = folder,
-                                  .http_port = port.at("http"),
-                                  .model = options.model,
-                                  .own_model = options.own_model,
-                                  .default_state = false};
-    std::unique_ptr<OwnPlatform> platform(new OwnPlatform(std::move(own), console, stop));
-    BOOKSTORE_RETURN_IF_ERROR(platform->platform_.start());
-    return platform;
-  }
-  ~OwnPlatform() {
-    platform_.stop();
-    std::error_code ignored;
-    std::filesystem::remove_all(state_, ignored);
-  }
-  const std::filesystem::path& state() const { return state_; }
-
- private:
-  OwnPlatform(platform::PlatformOptions options, terminal::Console& console,
-              platform::StopSignal& stop)
-      : state_(options.state), platform_(std::move(options), console, stop) {}
-
-  const std::filesystem::path state_;
-  platform::Platform platform_;
-};
 
 class Bench {
  public:
@@ -93,15 +53,16 @@ class Bench {
     BOOKSTORE_RETURN_IF_ERROR(ends_.start());
     if (options_.warm_up_s > 0) {
       BOOKSTORE_RETURN_IF_ERROR(
-          load("warm-up", orchestrators, options_.warm_up_s, [](auto, auto&) {}));
+          load("warm-up", orchestrators, options_.warm_up_s, {}, [](auto, auto&) {}));
     }
     report_.rate_per_s = options_.rate_per_s;
     report_.load_s = static_cast<double>(options_.load_s);
     report_.orchestrators = static_cast<int>(orchestrators.size());
+    report_.seconds.resize(static_cast<size_t>(options_.load_s));
     report_.books = book_ids_.size();
     BOOKSTORE_ASSIGN_OR_RETURN(report_.before, read_platform(state_, endpoints_, pool_, clock_));
     DiskProbe probe(state_.path());
-    BOOKSTORE_RETURN_IF_ERROR(load("orders", orchestrators, options_.load_s,
+    BOOKSTORE_RETURN_IF_ERROR(load("orders", orchestrators, options_.load_s, options_.flood,
                                    [this](size_t, const Purchase& order) { note(order); }));
     report_.syncs = probe.stop();
     ends_.wait_for_all(base::Deadline::after(clock_, kEndMs));
@@ -141,8 +102,9 @@ class Bench {
     if (rows.empty()) return absl::FailedPreconditionError("no book costs 5 to 25 of its currency");
     std::vector<std::string> all;
     for (const postgres::Row row : rows) all.push_back(row.text("book_id"));
-    const double orders =
-        options_.rate_per_s * static_cast<double>(options_.load_s + options_.warm_up_s);
+    const size_t orders = Schedule{options_.rate_per_s,
+                                   (options_.load_s + options_.warm_up_s) * 1'000, options_.flood}
+                              .orders();
     const int64_t wanted =
         100 + 2 * static_cast<int64_t>(orders) / static_cast<int64_t>(all.size());
     std::vector<std::string> short_ones;
@@ -168,16 +130,17 @@ class Bench {
   }
 
   absl::Status load(const char* what, const std::vector<platform::Address>& orchestrators,
-                    int64_t duration_s, const Load::OnAnswer& on_answer) {
+                    int64_t duration_s, const Flood& flood, const Load::OnAnswer& on_answer) {
     LoadConfig config{.orchestrators = orchestrators,
                       .rate_per_s = options_.rate_per_s,
                       .duration_ms = duration_s * 1'000,
+                      .flood = flood,
                       .book_ids = book_ids_,
                       .seed = options_.seed,
                       .connections_max = static_cast<size_t>(options_.connections_max)};
+    const uint64_t total = config.schedule().orders();
     Load load(std::move(config), clock_, random_);
     uint64_t answered = 0;
-    const auto total = static_cast<uint64_t>(options_.rate_per_s * static_cast<double>(duration_s));
     const int64_t start_us = steady_us() + kLeadUs;
     start_us_ = start_us;
     const auto tick = [&] {
@@ -208,13 +171,21 @@ class Bench {
     console_.line(terminal::format_progress(progress));
   }
 
+  Stretch& second_of(int64_t at_us) {
+    // An end is timed by the database's clock, which may be a little behind ours.
+    return report_.seconds.at(
+        static_cast<size_t>(std::max<int64_t>(0, at_us - start_us_) / 1'000'000));
+  }
+
   void note(const Purchase& order) {
     ++report_.posted;
+    ++second_of(order.intended_us).due;
     const std::string status = order.status == 0 ? "none" : std::to_string(order.status);
     ++report_.answers[status + (order.code.empty() ? "" : " " + order.code)];
     if (order.status != 0) report_.post.record(order.answered_us - order.intended_us);
     if (order.status != 202) return;
     ++report_.accepted;
+    second_of(order.intended_us).accepted.record(order.answered_us - order.intended_us);
     intended_us_[order.order_id] = order.intended_us;
   }
 
@@ -227,7 +198,10 @@ class Bench {
       const OrderEnds::End& how = end->second;
       ++report_.ends[how.state + (how.reason.empty() ? "" : " " + how.reason)];
       report_.completion.record(how.at_us - intended_us);
-      if (how.state == "completed" && how.at_us < load_end_us) ++report_.completed_in_time;
+      if (how.state == "completed" && how.at_us < load_end_us) {
+        ++report_.completed_in_time;
+        ++second_of(how.at_us).completed;
+      }
       last_us = std::max(last_us, how.at_us);
     }
     report_.never_ended = ends_.missing();
@@ -253,18 +227,49 @@ class Bench {
 
 }  // namespace
 
+absl::StatusOr<std::unique_ptr<BenchedPlatform>> BenchedPlatform::open(const BenchOptions& options,
+                                                                       terminal::Console& console) {
+  std::unique_ptr<BenchedPlatform> benched(new BenchedPlatform(console));
+  benched->state_ = options.state;
+  if (options.state.empty()) BOOKSTORE_RETURN_IF_ERROR(benched->start_own(options));
+  return benched;
+}
+
+absl::Status BenchedPlatform::start_own(const BenchOptions& options) {
+  if (options.model.empty())
+    return absl::FailedPreconditionError(
+        "a platform of its own needs --model DIR; './bookstore bench' gives it");
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto port, platform::choose_free_ports({{"http", 0}}, random_));
+  std::string folder = "/tmp/bookstore-bench-XXXXXX";
+  if (mkdtemp(folder.data()) == nullptr) return absl::UnavailableError("cannot make " + folder);
+  chmod(folder.c_str(), 0755);  // the database's user must get through
+  state_ = folder;
+  own_.emplace(platform::PlatformOptions{.state = folder,
+                                         .http_port = port.at("http"),
+                                         .model = options.model,
+                                         .own_model = options.own_model,
+                                         .default_state = false},
+               console_, stop_);
+  return own_->start();
+}
+
+BenchedPlatform::~BenchedPlatform() {
+  if (!own_) return;
+  own_->stop();
+  std::error_code ignored;
+  std::filesystem::remove_all(state_, ignored);
+}
+
+absl::StatusOr<BenchReport> BenchedPlatform::measure(const BenchOptions& options) {
+  const platform::StateDir state(state_);
+  BOOKSTORE_ASSIGN_OR_RETURN(platform::Endpoints endpoints, platform::running_endpoints(state));
+  return Bench(options, state, std::move(endpoints), console_, stop_, random_).run();
+}
+
 absl::StatusOr<BenchReport> measure_checkout(const BenchOptions& options,
                                              terminal::Console& console) {
-  platform::StopSignal stop;
-  base::SystemRandom random;
-  std::unique_ptr<OwnPlatform> own;
-  platform::StateDir state(options.state);
-  if (options.state.empty()) {
-    BOOKSTORE_ASSIGN_OR_RETURN(own, OwnPlatform::start(options, console, stop, random));
-    state = platform::StateDir(own->state());
-  }
-  BOOKSTORE_ASSIGN_OR_RETURN(platform::Endpoints endpoints, platform::running_endpoints(state));
-  return Bench(options, state, std::move(endpoints), console, stop, random).run();
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto benched, BenchedPlatform::open(options, console));
+  return benched->measure(options);
 }
 
 int bench_checkout(const BenchOptions& options) {
@@ -276,7 +281,7 @@ int bench_checkout(const BenchOptions& options) {
   } else {
     tell(*report, console);
   }
-  return report->ok() ? 0 : kBroken;
+  return report->exit_code();
 }
 
 }  // namespace bookstore::bench

@@ -82,6 +82,16 @@ std::vector<terminal::Cell> quantile_row(const std::string& name,
   return row;
 }
 
+json::Array each_second(const BenchReport& report) {
+  json::Array seconds;
+  for (const Stretch& second : report.seconds) {
+    seconds.push_back(json::Object{{"due", second.due},
+                                   {"accepted", quantiles(second.accepted)},
+                                   {"completed", second.completed}});
+  }
+  return seconds;
+}
+
 void tell_processes(const BenchReport& report, terminal::Console& console) {
   std::vector<std::vector<terminal::Cell>> rows;
   double total_ms = 0;
@@ -151,6 +161,10 @@ double cpu_ms_per_order(const BenchReport& report) {
   return used_ms / static_cast<double>(std::max<uint64_t>(1, report.accepted));
 }
 
+std::string verdict(const BenchReport& report) {
+  return report.audit.ok() ? "every invariant holds" : "BROKEN: " + report.audit.to_string();
+}
+
 void tell(const BenchReport& report, terminal::Console& console) {
   console.table(
       {"from the intended start", "p50", "p90", "p99", "p99.9", "max"},
@@ -177,7 +191,7 @@ void tell(const BenchReport& report, terminal::Console& console) {
     console.line(cli::causality_sentence(*report.causality));
     for (const std::string& problem : report.causality->problems) console.line(problem);
   }
-  console.line(report.audit.ok() ? "every invariant holds" : "BROKEN: " + report.audit.to_string());
+  console.line(verdict(report));
 }
 
 json::Object to_json(const BenchReport& report) {
@@ -208,6 +222,7 @@ json::Object to_json(const BenchReport& report) {
           {"post", quantiles(report.post)},
           {"completion", quantiles(report.completion)},
           {"syncs", quantiles(report.syncs)},
+          {"seconds", each_second(report)},
           {"processes", std::move(processes)},
           {"costs_per_order", std::move(costs)},
           {"calls_per_order", std::move(methods)},

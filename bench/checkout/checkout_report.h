@@ -8,6 +8,7 @@
 
 #include "bench/load/latency_histogram.h"
 #include "bench/load/platform_reading.h"
+#include "bench/load/stretch.h"
 #include "cli/audit.h"
 #include "cli/causality_check.h"
 #include "json/fwd.h"
@@ -31,6 +32,7 @@ struct BenchReport {
   LatencyHistogram post;                    // from the intended start to the answer
   LatencyHistogram completion;              // from the intended start to the terminal row
   LatencyHistogram syncs;                   // of the platform's disk, meanwhile
+  std::vector<Stretch> seconds;             // of the load, one by one
   std::vector<std::string> never_ended;     // ids
   double drain_s = 0;                       // from the last intended start to the last end
 
@@ -46,6 +48,7 @@ struct BenchReport {
   bool ok() const {
     return audit.ok() && never_ended.empty() && (!causality || causality->sound());
   }
+  int exit_code() const { return ok() ? 0 : 2; }
 };
 
 // The cost of one accepted order, by name: database commits, calls, CPU, …
@@ -53,6 +56,9 @@ std::map<std::string, double> costs_per_order(const BenchReport& report);
 
 // Of all processes of the platform, for one accepted order.
 double cpu_ms_per_order(const BenchReport& report);
+
+// What the audit found, as a line for people.
+std::string verdict(const BenchReport& report);
 
 void tell(const BenchReport& report, terminal::Console& console);
 json::Object to_json(const BenchReport& report);

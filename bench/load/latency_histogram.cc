@@ -35,6 +35,14 @@ void LatencyHistogram::record(int64_t duration_us) {
   max_us_ = std::max(max_us_, value);
 }
 
+void LatencyHistogram::add(const LatencyHistogram& other) {
+  counts_.resize(std::max(counts_.size(), other.counts_.size()));
+  for (size_t bucket = 0; bucket < other.counts_.size(); ++bucket)
+    counts_[bucket] += other.counts_[bucket];
+  count_ += other.count_;
+  max_us_ = std::max(max_us_, other.max_us_);
+}
+
 int64_t LatencyHistogram::quantile_us(double fraction) const {
   const auto wanted = static_cast<uint64_t>(std::ceil(fraction * static_cast<double>(count_)));
   uint64_t seen = 0;

@@ -11,6 +11,7 @@ namespace bookstore::bench {
 class LatencyHistogram {
  public:
   void record(int64_t duration_us);  // negative counts as 0
+  void add(const LatencyHistogram& other);
   uint64_t count() const { return count_; }
   // The smallest bound that `fraction` of all durations do not exceed; 0 when there are none.
   // 1 gives the largest exactly.

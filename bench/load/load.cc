@@ -42,8 +42,7 @@ class Load::Impl {
       : config_(std::move(config)), clock_(clock), identity_(identity), shape_(config_.seed) {
     BOOKSTORE_CHECK(!config_.orchestrators.empty() && !config_.book_ids.empty());
     BOOKSTORE_CHECK(config_.rate_per_s > 0);
-    total_ = static_cast<size_t>(config_.rate_per_s * static_cast<double>(config_.duration_ms) /
-                                 1'000.0);
+    total_ = config_.schedule().orders();
   }
 
   absl::Status run(int64_t start_us, const OnAnswer& on_answer, const std::function<bool()>& tick) {
@@ -88,10 +87,7 @@ class Load::Impl {
     BOOKSTORE_CHECK(epoll_ctl(poll_.get(), EPOLL_CTL_ADD, fd, &event) == 0, "epoll");
   }
 
-  int64_t intended_us(size_t index) const {
-    return start_us_ +
-           static_cast<int64_t>(static_cast<double>(index) * 1'000'000.0 / config_.rate_per_s);
-  }
+  int64_t intended_us(size_t index) const { return start_us_ + config_.schedule().due_us(index); }
 
   int64_t next_event_us() const {
     int64_t next_us = next_ < total_ ? intended_us(next_) : INT64_MAX;

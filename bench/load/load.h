@@ -9,6 +9,7 @@
 #include "absl/status/statusor.h"
 #include "base/clock.h"
 #include "base/random.h"
+#include "bench/load/schedule.h"
 #include "platform/address.h"
 
 namespace bookstore::bench {
@@ -30,6 +31,7 @@ struct LoadConfig {
   std::vector<platform::Address> orchestrators;  // taken in turn
   double rate_per_s = 100;
   base::DurationMs duration_ms = 30'000;
+  Flood flood = {};
   std::vector<std::string> book_ids;  // one copy of one of them an order
   uint64_t seed = 1;                  // which book each order is for
   size_t connections_max = 1'000;
@@ -40,6 +42,8 @@ struct LoadConfig {
   base::DurationMs try_again_ms = 100;
   // Told of every answer (or lost connection, status 0) after which another try follows.
   std::function<void(const Purchase&)> on_refusal;
+
+  Schedule schedule() const { return {rate_per_s, duration_ms, flood}; }
 };
 
 // An open loop: each order has its intended start, whatever became of those before, and its time

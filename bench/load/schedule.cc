@@ -1,0 +1,27 @@
+#include "bench/load/schedule.h"
+
+#include <algorithm>
+
+namespace bookstore::bench {
+namespace {
+
+double orders_in(base::DurationMs duration_ms, double rate_per_s) {
+  return rate_per_s * static_cast<double>(duration_ms) / 1'000.0;
+}
+
+}  // namespace
+
+size_t Schedule::orders() const {
+  return static_cast<size_t>(orders_in(duration_ms - flood.duration_ms, rate_per_s) +
+                             orders_in(flood.duration_ms, flood.rate_per_s));
+}
+
+int64_t Schedule::due_us(size_t index) const {
+  const auto earlier = static_cast<double>(index);
+  const double of_flood = std::clamp(earlier - orders_in(flood.from_ms, rate_per_s), 0.0,
+                                     orders_in(flood.duration_ms, flood.rate_per_s));
+  const double flood_us = of_flood > 0 ? of_flood * 1e6 / flood.rate_per_s : 0;
+  return static_cast<int64_t>((earlier - of_flood) * 1e6 / rate_per_s + flood_us);
+}
+
+}  // namespace bookstore::bench

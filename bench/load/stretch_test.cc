@@ -1,0 +1,30 @@
+#include "bench/load/stretch.h"
+
+#include <vector>
+
+#include "gtest/gtest.h"
+
+namespace bookstore::bench {
+namespace {
+
+Stretch second_of(int accepted, int64_t each_ms) {
+  Stretch second{.due = 100};
+  for (int i = 0; i < accepted; ++i) second.accepted.record(each_ms * 1'000);
+  return second;
+}
+
+TEST(Stretch, RefusalsMakeNoQuantileShorter) {
+  const Stretch both = joined(std::vector{second_of(98, 10), second_of(2, 80)});
+  EXPECT_EQ(both.due, 200u);
+  EXPECT_EQ(both.p99_ms(), 80);
+}
+
+TEST(Stretch, NormalIsWhenNobodyIsRefusedOrKeptWaitingAndItLasts) {
+  const Stretch good = second_of(100, 10), refusing = second_of(99, 10), slow = second_of(100, 21);
+  EXPECT_EQ(seconds_until_normal(std::vector{good, good}, good), 0u);
+  EXPECT_EQ(seconds_until_normal(std::vector{refusing, good, slow, good, good}, good), 3u);
+  EXPECT_EQ(seconds_until_normal(std::vector{slow, refusing, good}, good), std::nullopt);
+}
+
+}  // namespace
+}  // namespace bookstore::bench

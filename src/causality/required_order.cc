@@ -7,11 +7,17 @@
 namespace bookstore::causality {
 namespace {
 
+// A check that is made within its Init counts as the answer to a call of its own.
+std::string_view meaning_of(std::string_view text) {
+  if (text == "billing checked") return "send CheckBilling reply";
+  return text == "scored" ? "send ScoreOrder reply" : text;
+}
+
 // `#k`, `-N` and `.T` of a name are which one, not what it is.
 bool is(const Event& event, std::string_view host, std::string_view text) {
   if (!event.host.starts_with(host)) return false;
   const std::string_view rest = std::string_view(event.host).substr(host.size());
-  return event.text == text && (rest.empty() || rest[0] == '-' || rest[0] == '#');
+  return meaning_of(event.text) == text && (rest.empty() || rest[0] == '-' || rest[0] == '#');
 }
 
 bool before(const Event& a, const Event& b) {

@@ -67,5 +67,13 @@ TEST_F(RequiredOrder, ASubmitWithoutAnOutcomeIsFound) {
   EXPECT_EQ(broken().size(), 1u);
 }
 
+TEST_F(RequiredOrder, TheAddressMayBeCheckedWithinTheInit) {
+  verification_.receive("recv Init", door_.send("send Init"));
+  verification_.local("billing checked");
+  door_.receive("recv Init reply", verification_.send("send Init reply"));
+  call(verification_, "CheckCard");
+  EXPECT_EQ(broken(), std::vector<std::string>());
+}
+
 }  // namespace
 }  // namespace bookstore::causality

@@ -43,11 +43,6 @@ bool is_init(Step step) {
          step == Step::kSuggestionsInit;
 }
 
-template <class Reply>
-StepResult read_init(const Reply&, Facts&) {
-  return {};
-}
-
 // Who corrects a slip has no second card.
 std::string counted_card(const Keys& keys, std::string_view number) {
   return mistyped_card_number(number) ? "" : keys.card(number);
@@ -172,18 +167,18 @@ rpc::CallHandle Checks::start(Step step) {
   switch (step) {
     case Step::kVerificationInit:
       return call(to_.verification, verification::kInit, verification_init(input, restart), step,
-                  read_init<verification::InitReply>);
+                  read_init);
     case Step::kFraudInit: {
       const std::string intent =
           shared_.keys.intent(order_.context.idempotency_key, order_.refusals);
       return call(to_.fraud, fraud::kInit,
                   fraud_init(input, restart, counted_card(shared_.keys, order_.request.card.number),
                              intent, order_.context.client_ip),
-                  step, read_init<fraud::InitReply>);
+                  step, read_init);
     }
     case Step::kSuggestionsInit:
       return call(to_.suggestions, suggestions::kInit, suggestions_init(input, restart), step,
-                  read_init<suggestions::InitReply>);
+                  read_init);
     case Step::kBilling: {
       verification::CheckBillingRequest request;
       *request.mutable_order() = order_key(input, restart);

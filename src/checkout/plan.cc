@@ -31,6 +31,13 @@ const StepFacts& facts(Step step) {
   return kFacts[index];
 }
 
+Step first_check_of(Step init) {
+  if (init == Step::kFraudInit) return Step::kScore;
+  BOOKSTORE_CHECK(init == Step::kVerificationInit, base::absl_view(facts(init).text),
+                  " brings no check");
+  return Step::kBilling;
+}
+
 }  // namespace
 
 std::string_view to_text(Step step) {
@@ -60,6 +67,7 @@ Duties Plan::on_finished(Step step, StepResult result) {
   BOOKSTORE_CHECK(!over_, base::absl_view(to_text(step)), " finished after the result");
   const bool was_stopping = stopping_;
   state(step) = State::kDone;
+  if (result.with_first_check) state(first_check_of(step)) = State::kDone;
   judge(step, result);
 
   Duties duties;

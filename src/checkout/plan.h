@@ -18,6 +18,8 @@
 //   verification_init → billing → card → tokenise
 //   fraud_init ───────→ score ──┐  └──┐
 //   suggestions_init ───────────┴─────┴→ suggest
+//
+// An init may bring the result of its service's first check, which is then never started.
 namespace bookstore::checkout {
 
 enum class Step : uint8_t {
@@ -56,6 +58,7 @@ struct StepResult {
   std::vector<FieldError> errors = {};     // kRefused
   std::vector<std::string> policies = {};  // what the service says it had to do without
   base::DurationMs retry_after_ms = 0;     // kUnavailable: when it may be asked again; 0: unknown
+  bool with_first_check = false;  // of an init: this is the result of billing or score, too
 };
 
 // How the checks ended. A refusal outweighs an unavailable service: it stays true.

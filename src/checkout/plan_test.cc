@@ -26,13 +26,16 @@ const std::map<Step, std::set<Step>> kInputs = {
     {Step::kSuggest, {Step::kSuggestionsInit, Step::kCard, Step::kScore}},
 };
 
+const std::map<Step, Step> kFirstChecks = {{Step::kVerificationInit, Step::kBilling},
+                                           {Step::kFraudInit, Step::kScore}};
+
 constexpr int64_t kFloor = 5'000;
 
 // Watches one plan and says what must be true of it, step by step.
 class Witness {
  public:
-  explicit Witness(int64_t amount_minor)
-      : amount_minor_(amount_minor), plan_({amount_minor, kFloor}) {
+  explicit Witness(int64_t amount_minor, bool inits_check = false)
+      : amount_minor_(amount_minor), inits_check_(inits_check), plan_({amount_minor, kFloor}) {
     take(plan_.begin());
   }
 
@@ -41,9 +44,15 @@ class Witness {
   const PlanResult& result() const { return *result_; }
   bool stopped() const { return refused_ || unavailable_; }
 
+  // Whose verdicts the step may end with.
+  Step judged_in(Step step) const {
+    return inits_check_ && kFirstChecks.contains(step) ? kFirstChecks.at(step) : step;
+  }
+
   void finish(Step step, Kind kind) {
     ASSERT_TRUE(live_.erase(step) == 1);
-    StepResult result{kind};
+    StepResult result{.kind = kind, .with_first_check = brings_check(step, kind)};
+    if (result.with_first_check) passed_.insert(kFirstChecks.at(step));
     if (kind == Kind::kRefused) {
       result.code = std::string(to_text(step)) + "_refused";
       result.errors = {{"/" + std::string(to_text(step)), "wrong", "It is wrong."}};
@@ -91,6 +100,11 @@ class Witness {
     return static_cast<int>(std::count(all.begin(), all.end(), one));
   }
 
+  bool brings_check(Step step, Kind kind) const {
+    return judged_in(step) != step &&
+           (kind == Kind::kPassed || kind == Kind::kReview || kind == Kind::kRefused);
+  }
+
   void take(const Duties& duties) {
     for (const Step step : duties.start) {
       for (const Step input : kInputs.at(step)) {
@@ -98,6 +112,7 @@ class Witness {
             << to_text(step) << " was started before " << to_text(input) << " had ended";
       }
       EXPECT_TRUE(live_.insert(step).second) << to_text(step) << " started twice";
+      EXPECT_FALSE(passed_.contains(step)) << to_text(step) << " was known already";
     }
     if (duties.result.has_value()) {
       EXPECT_FALSE(over()) << "two results";
@@ -139,6 +154,7 @@ class Witness {
   }
 
   const int64_t amount_minor_;
+  const bool inits_check_;
   Plan plan_;
   std::set<Step> live_;
   std::set<Step> passed_;
@@ -171,7 +187,7 @@ size_t follow_all(const Witness& at, Possible results) {
   EXPECT_FALSE(at.over());
   size_t ends = 0;
   for (const Step step : at.live()) {
-    for (const Kind kind : results(step, at.stopped())) {
+    for (const Kind kind : results(at.judged_in(step), at.stopped())) {
       Witness next = at;
       next.finish(step, kind);
       if (testing::Test::HasFailure()) return ends;
@@ -184,6 +200,7 @@ size_t follow_all(const Witness& at, Possible results) {
 TEST(Plan, EveryOrderOfCompletionsWithEveryResultKeepsThePromises) {
   for (const int64_t amount_minor : {kFloor, kFloor + 1}) {
     follow_all(Witness(amount_minor), possible);
+    follow_all(Witness(amount_minor, /*inits_check=*/true), possible);
     ASSERT_FALSE(HasFailure()) << "amount " << amount_minor;
   }
 }
@@ -196,13 +213,13 @@ TEST(Plan, TheWalkMeetsEveryOrder) {
 }
 
 TEST(Plan, RandomOrdersWithServicesThatForgetKeepThePromises) {
-  for (uint64_t seed = 1; seed <= 20'000; ++seed) {
+  for (uint64_t seed = 1; seed <= 40'000; ++seed) {
     base::SeededRandom random(seed);
-    Witness witness(static_cast<int64_t>(random.below(2 * kFloor)));
+    Witness witness(static_cast<int64_t>(random.below(2 * kFloor)), /*inits_check=*/seed % 2 == 0);
     while (!witness.live().empty()) {
       auto step = witness.live().begin();
       std::advance(step, random.below(witness.live().size()));
-      std::vector<Kind> kinds = possible(*step, witness.stopped());
+      std::vector<Kind> kinds = possible(witness.judged_in(*step), witness.stopped());
       kinds.push_back(Kind::kLost);
       // Mostly good news, or few orders would come far.
       const Kind kind = random.below(10) < 7 ? Kind::kPassed : kinds[random.below(kinds.size())];

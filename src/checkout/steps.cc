@@ -56,6 +56,11 @@ StepResult read_check(const contracts::verification::CheckReply& reply, std::str
   return result;
 }
 
+StepResult brought_by_init(StepResult check) {
+  check.with_first_check = true;
+  return check;
+}
+
 // Which field of the request the provider's refusal is about.
 std::string refused_field(const std::string& refusal_code) {
   if (refusal_code.find("cvc") != std::string::npos) return "/card/cvc";
@@ -83,6 +88,7 @@ contracts::verification::InitRequest verification_init(const StepInput& input, u
   if (const auto& gift = input.request.shipping_address) {
     fill_address(gift->address, *message.mutable_shipping_address());
   }
+  message.set_check_billing(true);
   return message;
 }
 
@@ -138,6 +144,7 @@ contracts::fraud::InitRequest fraud_init(const StepInput& input, uint32_t restar
   message.set_card_bin(input.request.card.number.substr(0, 6));
   message.set_client_ip(std::move(client_ip));
   message.set_intent(std::move(intent));
+  message.set_score_order(true);
   return message;
 }
 
@@ -151,6 +158,18 @@ contracts::executor::SubmitRequest submit_request(const SubmitInput& input) {
   message.set_clock(input.clock);
   message.set_accept_before_ms(input.accept_before_ms);
   return message;
+}
+
+StepResult read_init(const contracts::verification::InitReply& reply, Facts& facts) {
+  return reply.has_billing() ? brought_by_init(read_billing(reply.billing(), facts)) : StepResult();
+}
+
+StepResult read_init(const contracts::fraud::InitReply& reply, Facts& facts) {
+  return reply.has_score() ? brought_by_init(read_score(reply.score(), facts)) : StepResult();
+}
+
+StepResult read_init(const contracts::suggestions::InitReply&, Facts&) {
+  return {};
 }
 
 StepResult read_billing(const contracts::verification::CheckReply& reply, Facts&) {

@@ -59,6 +59,9 @@ struct SubmitInput {
 };
 contracts::executor::SubmitRequest submit_request(const SubmitInput& input);
 
+StepResult read_init(const contracts::verification::InitReply& reply, Facts& facts);
+StepResult read_init(const contracts::fraud::InitReply& reply, Facts& facts);
+StepResult read_init(const contracts::suggestions::InitReply& reply, Facts& facts);
 StepResult read_billing(const contracts::verification::CheckReply& reply, Facts& facts);
 StepResult read_card(const contracts::verification::CheckReply& reply, Facts& facts);
 StepResult read_score(const contracts::fraud::ScoreOrderReply& reply, Facts& facts);

@@ -131,5 +131,24 @@ TEST(Steps, NoMessageButTwoCarriesTheCard) {
   EXPECT_FALSE(holds(check_card(input, 0), request.card.cvc)) << "its length is enough there";
 }
 
+TEST(InitReplies, OneWithoutACheckPassesNothingButItself) {
+  Facts facts;
+  EXPECT_FALSE(read_init(contracts::verification::InitReply(), facts).with_first_check);
+  EXPECT_FALSE(read_init(contracts::fraud::InitReply(), facts).with_first_check);
+}
+
+TEST(InitReplies, OneWithACheckHasItsVerdict) {
+  Facts facts;
+  contracts::fraud::InitReply scored;
+  scored.mutable_score()->set_verdict(contracts::fraud::VERDICT_REJECT);
+  EXPECT_EQ(read_init(scored, facts).code, "order_declined");
+  EXPECT_EQ(facts.fraud_verdict, "reject");
+  contracts::verification::InitReply checked;
+  checked.mutable_billing();
+  EXPECT_TRUE(read_init(checked, facts).with_first_check);
+  checked.mutable_billing()->add_errors();
+  EXPECT_EQ(read_init(checked, facts).code, "billing_invalid");
+}
+
 }  // namespace
 }  // namespace bookstore::checkout

@@ -52,8 +52,10 @@ constexpr auto kStateWords = std::to_array<Words>({
 // Of clock events, by "service event" or by the event alone. Empty: nothing for a person.
 constexpr auto kClockWords = std::to_array<Words>({
     {"received", "took the order in, to have it checked"},
+    {"billing checked", "checked the billing address"},
     {"send CheckBilling reply", "checked the billing address"},
     {"send CheckCard reply", "checked the card's number and date"},
+    {"scored", "judged the risk of fraud"},
     {"send ScoreOrder reply", "judged the risk of fraud"},
     {"send Tokenise reply", "asked the bank about the card"},
     {"send Suggest reply", "found other books to suggest"},

@@ -157,14 +157,19 @@ absl::StatusOr<Service::InitReply> Service::init(const rpc::ServerCall& call, In
   auto order = std::make_shared<Pending>();
   order->attempt = attempt_of(request);
   order->request = std::move(request);
-  const Attempt attempt = order->attempt;
-  if (!orders_.put(key, std::move(order), clock_.steady_ms())) return rpc::too_many_orders();
+  const Attempt& attempt = order->attempt;
+  if (!orders_.put(key, order, clock_.steady_ms())) return rpc::too_many_orders();
   {
     const std::lock_guard lock(counters_mutex_);
     counters_.record(attempt);
   }
   if (history_ != nullptr) history_->record(attempt);
-  return InitReply();
+  InitReply reply;
+  if (order->request.score_order()) {
+    *reply.mutable_score() = judge(*order);
+    call.order().note("scored");
+  }
+  return reply;
 }
 
 absl::StatusOr<Service::ScoreOrderReply> Service::score_order(const rpc::ServerCall& call,
@@ -172,7 +177,11 @@ absl::StatusOr<Service::ScoreOrderReply> Service::score_order(const rpc::ServerC
   if (absl::Status same = rpc::check_same_order(call, request.order()); !same.ok()) return same;
   const auto order = orders_.find(rpc::key_text(request.order()), clock_.steady_ms());
   if (!order) return rpc::unknown_order();
-  const Features features = features_of(**order);
+  return judge(**order);
+}
+
+Service::ScoreOrderReply Service::judge(const Pending& pending) {
+  const Features features = features_of(pending);
   const std::shared_ptr<const RuleSet> rules = rules_.rules();
   const Score score = fraud_detection::score(features, *rules);
   if (const auto shadow = rules_.shadow()) {

@@ -72,6 +72,7 @@ class Service {
   Attempt attempt_of(const InitRequest& request) const;
   // Now, for counting how often in how long: a wall clock that is set makes nobody look busy.
   base::WallMs counted_at_ms() const;
+  ScoreOrderReply judge(const Pending& pending);
   Features features_of(const Pending& order);
   void count_verdicts(const Score& score, const Score* shadow);
 

@@ -41,6 +41,7 @@ class ServiceTest : public ::testing::Test {
     std::string line1 = "Unter den Linden 1";
     std::string line2 = "";
     std::string gift_to = "";
+    bool with_init = true;  // else by a call of its own
   };
   absl::StatusOr<fraud::ScoreOrderReply> score(const Purchase& purchase) {
     const std::string order_id = "ord_" + std::to_string(++orders_);
@@ -64,9 +65,10 @@ class ServiceTest : public ::testing::Test {
     request.set_card_bin(purchase.bin);
     request.set_client_ip(purchase.ip);
     request.set_intent(hmac(purchase.intent.empty() ? order_id : purchase.intent));
+    request.set_score_order(purchase.with_init);
     const auto init = client_->call_and_wait(fraud::kInit, request, about(order_id));
     if (!init.ok()) return init.status();
-    return ask(order_id);
+    return purchase.with_init ? init->score() : ask(order_id);
   }
   absl::StatusOr<fraud::ScoreOrderReply> ask(const std::string& order_id) {
     fraud::ScoreOrderRequest request;
@@ -110,7 +112,15 @@ TEST_F(ServiceTest, AnOrdinaryOrderIsApproved) {
   EXPECT_EQ(reply->reasons_size(), 0);
   EXPECT_EQ(reply->rules_version(), built_in_rules().version);
   EXPECT_FALSE(reply->counters_degraded());
-  EXPECT_EQ(recorder_->clock().at("fraud"), 4u);
+  EXPECT_EQ(recorder_->clock().at("fraud"), 3u) << "arrival, score and answer";
+}
+
+TEST_F(ServiceTest, ACallOfItsOwnHearsTheSameScore) {
+  const auto reply = score({.email = "x@mailinator.com", .quantity = 99});
+  ASSERT_TRUE(reply.ok()) << reply.status();
+  EXPECT_GT(reply->score(), 0);
+  EXPECT_EQ(reply->DebugString(), ask("ord_1")->DebugString());
+  EXPECT_EQ(score({.with_init = false})->verdict(), fraud::VERDICT_APPROVE);
 }
 
 TEST_F(ServiceTest, AFraudLookingOneIsRejectedWithItsReasons) {

@@ -16,6 +16,11 @@ struct OrderScope {
   std::string order_id;
   causality::Epoch epoch;
   std::shared_ptr<causality::Recorder> recorder;
+
+  // An event of this process, where a history is kept.
+  void note(const std::string& text) const {
+    if (recorder) recorder->local(text);
+  }
 };
 
 // W3C trace context, passed through unchanged ("00-<32 hex>-<16 hex>-01"); may be empty.

@@ -85,8 +85,13 @@ absl::StatusOr<Service::InitReply> Service::init(const rpc::ServerCall& call, In
   if (absl::Status same = rpc::check_same_order(call, request.order()); !same.ok()) return same;
   const std::string key = rpc::key_text(request.order());
   auto order = std::make_shared<const InitRequest>(std::move(request));
-  if (!orders_.put(key, std::move(order), clock_.steady_ms())) return rpc::too_many_orders();
-  return InitReply();
+  if (!orders_.put(key, order, clock_.steady_ms())) return rpc::too_many_orders();
+  InitReply reply;
+  if (order->check_billing()) {
+    *reply.mutable_billing() = judge_billing(*order);
+    call.order().note("billing checked");
+  }
+  return reply;
 }
 
 absl::StatusOr<Service::Order> Service::find(const rpc::ServerCall& call,
@@ -101,11 +106,15 @@ absl::StatusOr<Service::CheckReply> Service::check_billing(const rpc::ServerCall
                                                            const CheckBillingRequest& request) {
   const absl::StatusOr<Order> order = find(call, request.order());
   if (!order.ok()) return order.status();
+  return judge_billing(**order);
+}
+
+Service::CheckReply Service::judge_billing(const InitRequest& order) {
   CheckReply reply;
-  add_errors("/billing_address", check_address((*order)->billing_address()), reply);
-  add_errors("", check_customer((*order)->customer_name(), (*order)->customer_email()), reply);
-  if ((*order)->has_shipping_address()) {
-    add_errors("/shipping_address", check_address((*order)->shipping_address()), reply);
+  add_errors("/billing_address", check_address(order.billing_address()), reply);
+  add_errors("", check_customer(order.customer_name(), order.customer_email()), reply);
+  if (order.has_shipping_address()) {
+    add_errors("/shipping_address", check_address(order.shipping_address()), reply);
   }
   (reply.errors().empty() ? billing_valid_ : billing_refused_).increment();
   return reply;

@@ -40,6 +40,7 @@ class Service {
   absl::StatusOr<InitReply> init(const rpc::ServerCall& call, InitRequest request);
   absl::StatusOr<CheckReply> check_billing(const rpc::ServerCall& call,
                                            const CheckBillingRequest& request);
+  CheckReply judge_billing(const InitRequest& order);
   absl::StatusOr<CheckReply> check_card(const rpc::ServerCall& call, CheckCardRequest request);
   absl::StatusOr<Order> find(const rpc::ServerCall& call, const contracts::common::OrderKey& order);
 

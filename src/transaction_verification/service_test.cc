@@ -169,5 +169,17 @@ TEST_F(ServiceTest, TheMetricsCountVerdictsAndNameNoOrder) {
   EXPECT_EQ(text.find("4242"), std::string::npos);
 }
 
+TEST_F(ServiceTest, AnInitThatAsksHearsWhatCheckBillingWouldSay) {
+  verification::InitRequest request;
+  *request.mutable_order() = key("ord_1");
+  request.set_issued_at_ms(clock_.wall_ms());
+  request.set_check_billing(true);
+  const auto reply = client_->call_and_wait(verification::kInit, request, about("ord_1"));
+  ASSERT_TRUE(reply.ok()) << reply.status();
+  EXPECT_GT(reply->billing().errors_size(), 0) << "it has no address";
+  EXPECT_EQ(recorder_->clock().at("verification"), 3u) << "arrival, check and answer";
+  EXPECT_EQ(reply->billing().DebugString(), check_billing("ord_1")->DebugString());
+}
+
 }  // namespace
 }  // namespace bookstore::transaction_verification

@@ -45,6 +45,12 @@ std::optional<uint16_t> port_before(const std::map<std::string, uint16_t>& last,
   return std::nullopt;
 }
 
+std::string all_addresses(const Endpoints& endpoints) {
+  std::vector<std::string> addresses;
+  for (const auto& [name, port] : endpoints.grpc) addresses.push_back(endpoints.grpc_address(name));
+  return absl::StrJoin(addresses, ",");
+}
+
 bool answers_ready(uint16_t port, const base::Clock& clock) {
   http::Client client("127.0.0.1", port, clock);
   const auto response =
@@ -223,7 +229,11 @@ absl::Status Platform::start_services() {
       ServiceSpec spec = service_spec(service, endpoints_, state_, options_.model);
       if (service.name == "suggestions") add_model_options(spec.child.argv);
       if (service.port == 0) add_door_options(spec.child.argv);
-      if (options_.play) BOOKSTORE_RETURN_IF_ERROR(make_breakable(service, spec.child));
+      if (options_.play) {
+        BOOKSTORE_RETURN_IF_ERROR(make_breakable(service, spec.child));
+      } else {
+        spec.child.environment.push_back("BOOKSTORE_NEIGHBOURS=" + all_addresses(endpoints_));
+      }
       if (!std::filesystem::exists(spec.child.argv[0]))
         return absl::NotFoundError(spec.child.argv[0] + " is not built");
       supervisor_->start(std::move(spec));

@@ -28,6 +28,11 @@ void TransportOptions::declare(Options& options) {
   options.flag(
       "plaintext", &plaintext_,
       "Send orders and cards to other machines unencrypted, and obey whoever can reach us");
+  options.addresses(
+      "neighbours", &neighbours_,
+      "Processes of ours at 127.x.x.x, with nothing in between: in plaintext they are "
+      "called by Unix sockets, which cost less than TCP",
+      /*required=*/false);
 }
 
 absl::Status TransportOptions::settle(const std::vector<Options::Address>& addresses,
@@ -40,7 +45,8 @@ absl::Status TransportOptions::settle(const std::vector<Options::Address>& addre
   if (files) return use_files(clock);
   using rpc::Transport;
   const auto transport = std::make_shared<const Transport>(
-      plaintext_ ? Transport::Plaintext::kEverywhere : Transport::Plaintext::kOnThisMachine);
+      plaintext_ ? Transport::Plaintext::kEverywhere : Transport::Plaintext::kOnThisMachine,
+      neighbours_);
   for (const Options::Address& address : addresses) {
     if (const absl::Status allowed = transport->allows(address.value); !allowed.ok())
       return base::annotate(allowed, "--" + address.option);

@@ -26,6 +26,7 @@ class TransportOptions {
   absl::Status use_files(const base::Clock& clock);
 
   std::string authorities_, certificate_, key_;
+  std::vector<std::string> neighbours_;
   bool plaintext_ = false;
 };
 

@@ -38,7 +38,8 @@ std::shared_ptr<grpc::Channel> make_channel(const Client::Config& config,
   arguments.SetInt(GRPC_ARG_DNS_MIN_TIME_BETWEEN_RESOLUTIONS_MS, kNameAgainMs);
   if (config.transport->encrypted())
     expect_role(config.role.empty() ? config.peer : config.role, arguments);
-  return grpc::CreateCustomChannel(address, config.transport->for_channel(), arguments);
+  return grpc::CreateCustomChannel(config.transport->target(address),
+                                   config.transport->for_channel(), arguments);
 }
 
 std::vector<Client::Peer> peers_of(const Client::Config& config) {

@@ -210,6 +210,8 @@ class Server::Impl {
     grpc::ServerBuilder builder;
     int port = 0;
     builder.AddListeningPort(config_.listen, config_.transport->for_server(), &port);
+    if (const std::string socket = config_.transport->unix_socket(config_.listen); !socket.empty())
+      builder.AddListeningPort(socket, config_.transport->for_server());
     // Two processes on one port would each get half of the calls: refuse instead.
     builder.AddChannelArgument(GRPC_ARG_ALLOW_REUSEPORT, 0);
     builder.AddChannelArgument(GRPC_ARG_ENABLE_CHANNELZ, 0);  // nobody reads it

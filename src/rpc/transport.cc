@@ -5,6 +5,7 @@
 #include <grpcpp/security/tls_certificate_provider.h>
 #include <grpcpp/security/tls_credentials_options.h>
 
+#include <algorithm>
 #include <mutex>
 
 #include "absl/strings/str_cat.h"
@@ -46,7 +47,8 @@ std::shared_ptr<const Transport>& process_transport() {
 
 }  // namespace
 
-Transport::Transport(Plaintext plaintext) : plaintext_(plaintext) {}
+Transport::Transport(Plaintext plaintext, std::vector<std::string> neighbours)
+    : plaintext_(plaintext), neighbours_(std::move(neighbours)) {}
 
 Transport::Transport(const Files& files) {
   using grpc::experimental::TlsChannelCredentialsOptions;
@@ -81,6 +83,16 @@ absl::Status Transport::allows(std::string_view address) const {
       " is not this machine alone, and orders and cards would cross the network unencrypted: give "
       "--tls-ca and --tls-certificate ('./bookstore certificates' makes them), or allow it with "
       "--plaintext"));
+}
+
+std::string Transport::unix_socket(std::string_view address) const {
+  if (encrypted() || !address.starts_with("127.") || address.ends_with(":0")) return "";
+  return absl::StrCat("unix-abstract:bookstore-", base::absl_view(address));
+}
+
+std::string Transport::target(const std::string& address) const {
+  const std::string socket = unix_socket(address);
+  return socket.empty() || std::ranges::count(neighbours_, address) == 0 ? address : socket;
 }
 
 std::shared_ptr<grpc::ChannelCredentials> Transport::for_channel() const {

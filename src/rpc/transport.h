@@ -3,6 +3,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "absl/status/status.h"
 
@@ -25,7 +26,8 @@ class Transport {
     std::string certificate;
     std::string key;
   };
-  explicit Transport(Plaintext plaintext);
+  // `neighbours`: HOST:PORT of servers that are called at their unix_socket().
+  explicit Transport(Plaintext plaintext, std::vector<std::string> neighbours = {});
   // Files that are replaced are taken up within two seconds, by new connections.
   explicit Transport(const Files& files);
   ~Transport();
@@ -43,11 +45,16 @@ class Transport {
   absl::Status allows(std::string_view address) const;
 
   // What gRPC is given. Private to rpc.
+  // Where the server at this loopback address listens besides; empty: nowhere. The name is abstract
+  // (unix(7)): like the port it ends with its process and belongs to a network namespace.
+  std::string unix_socket(std::string_view address) const;
+  std::string target(const std::string& address) const;
   std::shared_ptr<grpc::ChannelCredentials> for_channel() const;
   std::shared_ptr<grpc::ServerCredentials> for_server() const;
 
  private:
   const Plaintext plaintext_ = Plaintext::kOnThisMachine;
+  const std::vector<std::string> neighbours_;
   std::shared_ptr<grpc::ChannelCredentials> channel_;  // null: plaintext
   std::shared_ptr<grpc::ServerCredentials> server_;
 };

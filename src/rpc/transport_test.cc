@@ -61,9 +61,9 @@ class TransportTest : public ::testing::Test {
   }
 
   // An executor and inventory in one: what counts votes and what keeps fences.
-  void serve(TransportPtr transport) {
+  void serve(TransportPtr transport, const std::string& listen = "127.0.0.1:0") {
     server_ = std::make_unique<Server>(
-        Server::Config{.listen = "127.0.0.1:0", .transport = std::move(transport)}, clock_);
+        Server::Config{.listen = listen, .transport = std::move(transport)}, clock_);
     server_->handle(executor::kDeliver, [this](ServerCall&, const executor::DeliverRequest&) {
       ++votes_;
       return absl::StatusOr<executor::DeliverReply>(executor::DeliverReply());
@@ -239,6 +239,26 @@ TEST_F(TransportTest, AServerAndAClientRefuseToLeaveTheMachineInPlaintext) {
   address_ = "192.0.2.1:7201";
   connect(plain);
   EXPECT_TRUE(absl::IsFailedPrecondition(vote()));
+}
+
+TEST_F(TransportTest, ANeighbourIsCalledAtItsUnixSocketAndFoundThereAfterARestart) {
+  serve(Transport::of_process());  // at any port, and so by TCP alone
+  connect(std::make_shared<Transport>(Transport::Plaintext::kOnThisMachine, std::vector{address_}));
+  EXPECT_FALSE(vote().ok());
+  for (int start = 0; start < 2; ++start) {
+    server_.reset();
+    serve(Transport::of_process(), address_);
+    const auto deadline = base::Deadline::after(clock_, 20'000);
+    while (!vote().ok()) ASSERT_FALSE(deadline.passed(clock_));
+  }
+  connect(Transport::of_process());
+  EXPECT_TRUE(vote().ok()) << "everybody else still calls its port";
+}
+
+TEST_F(TransportTest, OnlyPlaintextAtALoopbackAddressHasAUnixSocket) {
+  EXPECT_EQ(with_certificate("executor")->unix_socket("127.0.0.1:7201"), "");
+  const Transport plain(Transport::Plaintext::kEverywhere, {"10.0.0.1:7201"});
+  EXPECT_EQ(plain.target("10.0.0.1:7201"), "10.0.0.1:7201");
 }
 
 }  // namespace

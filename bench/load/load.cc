@@ -39,7 +39,10 @@ int64_t steady_us() {
 class Load::Impl {
  public:
   Impl(LoadConfig config, const base::Clock& clock, base::Random& identity)
-      : config_(std::move(config)), clock_(clock), identity_(identity), shape_(config_.seed) {
+      : config_(std::move(config)),
+        clock_(clock),
+        identity_(identity.next()),
+        shape_(config_.seed) {
     BOOKSTORE_CHECK(!config_.orchestrators.empty() && !config_.book_ids.empty());
     BOOKSTORE_CHECK(config_.rate_per_s > 0);
     total_ = config_.schedule().orders();
@@ -240,7 +243,7 @@ class Load::Impl {
 
   const LoadConfig config_;
   const base::Clock& clock_;
-  base::Random& identity_;
+  base::SeededRandom identity_;  // the system's would take a call of the kernel for each digit
   base::SeededRandom shape_;
   size_t total_ = 0;
   int64_t start_us_ = 0;

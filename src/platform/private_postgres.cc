@@ -225,6 +225,8 @@ ServiceSpec PrivatePostgres::service(const base::Clock& clock) const {
            "shared_buffers=512MB", "work_mem=4MB", "maintenance_work_mem=32MB",
            "max_wal_size=512MB", "jit=off", "max_parallel_workers_per_gather=0",
            "max_parallel_maintenance_workers=0", "log_checkpoints=off",
+           // At its own pace a vacuum takes a whole processor from the shoppers for a second.
+           "autovacuum_vacuum_cost_delay=10ms",
            // Details of an error quote the row, and a row may hold what no log may.
            "log_error_verbosity=terse", "log_line_prefix=%q%u: ", "cluster_name=bookstore"}) {
     arguments.push_back("-c");

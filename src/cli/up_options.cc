@@ -85,6 +85,12 @@ void add_up_options(CLI::App& command, platform::PlatformOptions& options) {
                   "answers questions until --model has every book's vector")
       ->check(CLI::ExistingDirectory)
       ->type_name("DIR");
+  command
+      .add_option("--failure-policy", options.failure_policy,
+                  "deadlines, breakers, and what an order does without a service; read again when "
+                  "it changes (default: data/failure_policy.json)")
+      ->envname("BOOKSTORE_FAILURE_POLICY")
+      ->type_name("FILE");
   command.add_flag("--tls", options.tls,
                    "the processes speak by mutual TLS, as they must on several machines; "
                    "certificates are made in the state folder");

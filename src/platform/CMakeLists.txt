@@ -8,7 +8,7 @@ bookstore_library(NAME platform LAYER 4
   SRCS address.cc backoff.cc breakable.cc certificates.cc child.cc detach.cc endpoints.cc executor_group.cc layout.cc log_book.cc platform.cc
        play_network.cc playground.cc ports.cc postgres_remains.cc postgres_versions.cc private_postgres.cc processes.cc
        services.cc signals.cc state_dir.cc status_file.cc supervisor.cc wait.cc with_database.cc
-  DEPS base catalogue contracts crypto executor_client http json postgres rpc terminal
+  DEPS base catalogue contracts crypto executor_client failure_policy_file http json postgres rpc terminal
   EXTERNAL absl threads)
 
 bookstore_test(NAME platform_test DEPS platform

@@ -20,6 +20,7 @@
 #include "platform/status_file.h"
 #include "platform/wait.h"
 #include "postgres/migrate.h"
+#include "resilience/policy_file.h"
 #include "rpc/client.h"
 
 namespace bookstore::platform {
@@ -73,6 +74,7 @@ Platform::~Platform() {
 
 absl::Status Platform::start() {
   // Before there is a folder that a refused start would leave behind.
+  BOOKSTORE_RETURN_IF_ERROR(resilience::read_failure_policy(options_.failure_policy).status());
   if (!std::filesystem::exists(state_.path())) BOOKSTORE_RETURN_IF_ERROR(check_http_ports());
   BOOKSTORE_RETURN_IF_ERROR(claim_state());
   BOOKSTORE_RETURN_IF_ERROR(choose_endpoints());
@@ -229,6 +231,7 @@ absl::Status Platform::start_services() {
       ServiceSpec spec = service_spec(service, endpoints_, state_, options_.model);
       if (service.name == "suggestions") add_model_options(spec.child.argv);
       if (service.port == 0) add_door_options(spec.child.argv);
+      add_policy_options(service, spec.child.argv);
       if (options_.play) {
         BOOKSTORE_RETURN_IF_ERROR(make_breakable(service, spec.child));
       } else {
@@ -286,6 +289,16 @@ void Platform::add_model_options(std::vector<std::string>& argv) const {
   if (options_.previous_model.empty()) return;
   argv.insert(argv.end(),
               {"--previous-model", std::filesystem::absolute(options_.previous_model).string()});
+}
+
+void Platform::add_policy_options(const ServiceName& service,
+                                  std::vector<std::string>& argv) const {
+  if (service.binary != "orchestrator" && service.binary != "order_executor")
+    return;  // calls nobody
+  argv.insert(
+      argv.end(),
+      {"--failure-policy", std::filesystem::absolute(options_.failure_policy).string(),
+       "--failure-policy-copy", (state_.path() / (service.name + ".last-policy")).string()});
 }
 
 void Platform::add_door_options(std::vector<std::string>& argv) const {

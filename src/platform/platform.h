@@ -42,6 +42,7 @@ struct PlatformOptions {
   bool tls = false;  // between the processes, with certificates of the state folder
   std::vector<std::string> allowed_origins = {"*"};
   std::vector<std::string> trusted_proxies;  // beside this machine's own
+  std::filesystem::path failure_policy = project_root() / "data" / "failure_policy.json";
   pid_t owner = 0;    // the platform stops when this process ends; 0: nobody's
   bool play = false;  // its operators may break it
   // With `play`: opens a door to the playground before the orchestrators start, and says what they
@@ -79,6 +80,7 @@ class Platform {
                                   std::set<uint16_t> promised);
   absl::Status form_group();
   void add_model_options(std::vector<std::string>& argv) const;
+  void add_policy_options(const ServiceName& service, std::vector<std::string>& argv) const;
   void add_door_options(std::vector<std::string>& argv) const;
   absl::Status make_breakable(const ServiceName& service, ChildSpec& child);
   absl::Status wait_until_ready(const ServiceName& service);

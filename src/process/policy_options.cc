@@ -1,5 +1,6 @@
 #include "process/policy_options.h"
 
+#include <fstream>
 #include <utility>
 
 #include "base/status.h"
@@ -7,11 +8,25 @@
 #include "telemetry/log.h"
 
 namespace bookstore::process {
+namespace {
+
+void complain(const absl::Status& status) {
+  auto& in_force = resilience::PolicyInForce::of_process();
+  const std::string why = base::str(status.message());
+  in_force.refuse(why);
+  telemetry::log(telemetry::Level::kError, "failure_policy_refused",
+                 {{"reason", why}, {"stays", in_force.now()->name}});
+}
+
+}  // namespace
 
 void PolicyOptions::declare(Options& options) {
   options.text("failure-policy", &file_,
                "A file like data/failure_policy.json: what to do about services that fail; read "
                "again when it changes",
+               /*required=*/false);
+  options.text("failure-policy-copy", &copy_,
+               "Where the last good policy is kept: a start that finds the file spoiled goes by it",
                /*required=*/false);
 }
 
@@ -21,24 +36,29 @@ absl::Status PolicyOptions::settle() {
     in_force.use(resilience::built_in_failure_policy());
     return absl::OkStatus();
   }
-  BOOKSTORE_ASSIGN_OR_RETURN(auto policy, resilience::read_failure_policy(file_));
-  in_force.use(std::move(policy));
+  if (auto policy = resilience::read_failure_policy(file_); policy.ok()) {
+    take(*std::move(policy));
+  } else {
+    auto last_good = resilience::read_failure_policy(copy_);
+    if (!last_good.ok()) return policy.status();
+    in_force.use(*std::move(last_good));
+    complain(policy.status());
+  }
   watch_.emplace(std::vector<std::filesystem::path>{file_}, [this] { read_again(); });
   return absl::OkStatus();
 }
 
 void PolicyOptions::read_again() {
-  auto& in_force = resilience::PolicyInForce::of_process();
   auto policy = resilience::read_failure_policy(file_);
-  if (policy.ok()) {
-    telemetry::log(telemetry::Level::kInfo, "failure_policy_taken", {{"name", policy->name}});
-    in_force.use(*std::move(policy));
-    return;
-  }
-  const std::string why = base::str(policy.status().message());
-  in_force.refuse(why);
-  telemetry::log(telemetry::Level::kError, "failure_policy_refused",
-                 {{"reason", why}, {"stays", in_force.now()->name}});
+  if (!policy.ok()) return complain(policy.status());
+  telemetry::log(telemetry::Level::kInfo, "failure_policy_taken", {{"name", policy->name}});
+  take(*std::move(policy));
+}
+
+void PolicyOptions::take(resilience::FailurePolicy policy) {
+  // One that is cut short, by a death or a full disk, is no JSON and counts as none.
+  if (!copy_.empty()) std::ofstream(copy_) << json::write(resilience::to_json(policy));
+  resilience::PolicyInForce::of_process().use(std::move(policy));
 }
 
 }  // namespace bookstore::process

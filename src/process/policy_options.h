@@ -6,6 +6,7 @@
 #include "absl/status/status.h"
 #include "process/file_watch.h"
 #include "process/options.h"
+#include "resilience/failure_policy.h"
 
 namespace bookstore::process {
 
@@ -14,14 +15,17 @@ namespace bookstore::process {
 class PolicyOptions {
  public:
   void declare(Options& options);
-  // After parse(): makes the policy the process's. One sentence when the file is no good.
+  // After parse(): makes the policy the process's. One sentence when the file is no good and there
+  // is no copy of a good one.
   absl::Status settle();
 
  private:
   // A bad file leaves the old policy in force, and the log and GET /admin/v1/policy say so.
   void read_again();
+  void take(resilience::FailurePolicy policy);
 
   std::string file_;
+  std::string copy_;  // this process's own: a slip in the file must not keep it from a restart
   std::optional<FileWatch> watch_;
 };
 

@@ -26,6 +26,7 @@ class PolicyOptionsTest : public ::testing::Test {
  protected:
   PolicyOptionsTest() { std::filesystem::create_directories(folder_); }
   ~PolicyOptionsTest() override {
+    policy_.reset();
     in_force_.use({});
     std::filesystem::remove_all(folder_);
   }
@@ -39,11 +40,12 @@ class PolicyOptionsTest : public ::testing::Test {
   // What a process with this file says when it refuses to start; empty: it starts.
   std::string start() {
     Options options("orchestrator", "Serves.");
-    policy_.declare(options);
+    policy_.emplace().declare(options);
     const std::string value = "--failure-policy=" + file_.string();
-    const char* const arguments[] = {"orchestrator", value.c_str()};
-    EXPECT_EQ(options.parse(2, arguments), std::nullopt);
-    return base::str(policy_.settle().message());
+    const std::string copy = "--failure-policy-copy=" + (folder_ / "copy.json").string();
+    const char* const arguments[] = {"orchestrator", value.c_str(), copy.c_str()};
+    EXPECT_EQ(options.parse(3, arguments), std::nullopt);
+    return base::str(policy_->settle().message());
   }
   bool comes_true(const std::function<bool()>& condition) const {
     const auto deadline = base::Deadline::after(clock_, 20'000);
@@ -56,7 +58,7 @@ class PolicyOptionsTest : public ::testing::Test {
   const std::filesystem::path folder_ =
       std::filesystem::temp_directory_path() / ("policy_options." + std::to_string(getpid()));
   const std::filesystem::path file_ = folder_ / "policy.json";
-  PolicyOptions policy_;
+  std::optional<PolicyOptions> policy_;
 };
 
 TEST_F(PolicyOptionsTest, ABadFileIsNoStart) {
@@ -79,6 +81,17 @@ TEST_F(PolicyOptionsTest, AChangeIsTakenAndABadOneLeavesTheOldPolicyInForce) {
   write("fourth", 4'000);
   EXPECT_TRUE(comes_true([this] { return in_force_.now()->name == "fourth"; }));
   EXPECT_THAT(in_force_.complaint(), IsEmpty());
+}
+
+TEST_F(PolicyOptionsTest, WhoDiesWhileTheFileIsSpoiledComesBackWithTheLastGoodPolicy) {
+  write("good", 1'000);
+  ASSERT_EQ(start(), "");
+  policy_.reset();
+  in_force_.use({});
+  write("spoiled", -1);
+  EXPECT_EQ(start(), "");
+  EXPECT_EQ(in_force_.now()->name, "good");
+  EXPECT_THAT(in_force_.complaint(), HasSubstr("small_minor"));
 }
 
 }  // namespace

@@ -33,8 +33,9 @@ struct CallPolicy {
   base::DurationMs deadline_ms = 60'000;  // of one call, its retries included
   // Kept for it while others run before it; with less left it is not begun.
   base::DurationMs least_ms = 0;
-  int64_t retries = 2;         // of one call, where they are harmless
-  int64_t retry_percent = 10;  // of all calls, in the long run (RetryBudget)
+  int64_t retries = 2;                  // of one call, where they are harmless
+  int64_t retry_percent = 10;           // of all calls, in the long run (RetryBudget)
+  base::DurationMs hedge_after_ms = 0;  // a second call beside a late one; 0: none
   CircuitBreaker::Config breaker = {};
 };
 
@@ -50,7 +51,8 @@ struct FailurePolicy {
   std::string name = "none";
   std::map<Target, CallPolicy> calls;
   WithoutFraud without_fraud = WithoutFraud::kAcceptSmall;
-  int64_t small_minor = 5'000;  // amounts up to it are small
+  int64_t small_minor = 5'000;                 // amounts up to it are small
+  CircuitBreaker::Config common_breaker = {};  // to be shown: each of `calls` has its own
 
   CallPolicy of(const Target& target) const;
 };

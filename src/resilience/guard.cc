@@ -17,6 +17,7 @@ Guard::Guard(FailurePolicy::Target target, const PolicyInForce& policies)
       version_(0),
       deadline_ms_(0),
       least_ms_(0),
+      hedge_after_ms_(0),
       retries_(0),
       retry_percent_(0),
       breaker_(policies.of(target_).breaker) {
@@ -31,6 +32,7 @@ void Guard::follow(base::SteadyMs now_ms) {
   const CallPolicy policy = policies_.of(target_);
   deadline_ms_ = policy.deadline_ms;
   least_ms_ = policy.least_ms;
+  hedge_after_ms_ = policy.hedge_after_ms;
   retries_ = policy.retries;
   retry_percent_ = policy.retry_percent;
   breaker_.configure(policy.breaker, now_ms);
@@ -50,6 +52,15 @@ Guard::Admission Guard::admit(base::DurationMs left_ms, bool long_poll, base::St
 
 bool Guard::may_retry(const CircuitBreaker::Permit& permit, int retries) {
   return !permit.is_trial() && retries < retries_.load(std::memory_order_relaxed) && budget_.take();
+}
+
+base::DurationMs Guard::hedge_after_ms(base::SteadyMs now_ms) {
+  follow(now_ms);
+  return hedge_after_ms_.load(std::memory_order_relaxed);
+}
+
+bool Guard::may_hedge() {
+  return breaker_.state() == CircuitBreaker::State::kClosed && budget_.take();
 }
 
 }  // namespace bookstore::resilience

@@ -28,6 +28,11 @@ class Guard {
   Admission admit(base::DurationMs left_ms, bool long_poll, base::SteadyMs now_ms);
   // After `retries` repetitions. A trial is one call: its failure says enough.
   bool may_retry(const CircuitBreaker::Permit& permit, int retries);
+  // How long a call may be without an answer before a second one is sent beside it; 0: for ever.
+  base::DurationMs hedge_after_ms(base::SteadyMs now_ms);
+  // A hedge is paid for as a retry is, and a target that is in doubt gets none.
+  bool may_hedge();
+  base::DurationMs deadline_ms() const { return deadline_ms_; }
 
   CircuitBreaker& breaker() { return breaker_; }
   const CircuitBreaker& breaker() const { return breaker_; }
@@ -40,7 +45,7 @@ class Guard {
   const PolicyInForce& policies_;
   std::mutex following_;
   std::atomic<uint64_t> version_;
-  std::atomic<base::DurationMs> deadline_ms_, least_ms_;
+  std::atomic<base::DurationMs> deadline_ms_, least_ms_, hedge_after_ms_;
   std::atomic<int64_t> retries_, retry_percent_;
   CircuitBreaker breaker_;
   RetryBudget budget_;

@@ -45,6 +45,7 @@ constexpr Number<CallPolicy> kCallNumbers[] = {
     {"retries", &CallPolicy::retries, 0, 5},
     {"retry_percent", &CallPolicy::retry_percent, 0, 20},
 };
+constexpr Number<CallPolicy> kHedge{"hedge_after_ms", &CallPolicy::hedge_after_ms, 0, 60'000};
 constexpr Number<FailurePolicy> kSmall{"small_minor", &FailurePolicy::small_minor, 0,
                                        int64_t{1} << 40};
 
@@ -68,6 +69,9 @@ struct Place {
   std::string_view target;
   Work work;
   std::span<const Choice> without_it;  // empty: no order waits for it
+
+  // Nothing is at stake when these are answered twice at once.
+  bool may_hedge() const { return target == "suggestions" && work != Work::kBackground; }
 };
 const std::vector<Place>& places() {
   static const std::vector<Place> kPlaces = {
@@ -165,6 +169,11 @@ absl::Status read_call(const Place& place, Fields fields, CallPolicy& call, Fail
     BOOKSTORE_RETURN_IF_ERROR(fields.number(number, call, /*required=*/true));
   if (call.least_ms > call.deadline_ms)
     return wrong(fields.at("least_ms"), "must not be above deadline_ms");
+  BOOKSTORE_RETURN_IF_ERROR(fields.number(kHedge, call, /*required=*/false));
+  if (call.hedge_after_ms > 0 && !place.may_hedge())
+    return wrong(fields.at(kHedge.name), "only suggestions for checkout and browse may be hedged");
+  if (call.hedge_after_ms >= call.deadline_ms)
+    return wrong(fields.at(kHedge.name), "must be below deadline_ms, or 0 for no hedge");
   if (const json::Value* own = fields.take("breaker"); own != nullptr) {
     BOOKSTORE_ASSIGN_OR_RETURN(Fields breaker, Fields::of(own, fields.at("breaker")));
     BOOKSTORE_RETURN_IF_ERROR(read_breaker(std::move(breaker), /*all=*/false, call.breaker));
@@ -181,7 +190,7 @@ absl::Status read_call(const Place& place, Fields fields, CallPolicy& call, Fail
   return fields.nothing_else();
 }
 
-absl::Status read_calls(Fields fields, const Breaker& common, FailurePolicy& policy) {
+absl::Status read_calls(Fields fields, FailurePolicy& policy) {
   std::optional<Fields> target;
   std::string_view name;
   for (const Place& place : places()) {  // those of one target stand together
@@ -192,7 +201,7 @@ absl::Status read_calls(Fields fields, const Breaker& common, FailurePolicy& pol
     }
     BOOKSTORE_ASSIGN_OR_RETURN(Fields call, target->object(to_text(place.work)));
     CallPolicy& into = policy.calls[{std::string(name), place.work}];
-    into.breaker = common;
+    into.breaker = policy.common_breaker;
     BOOKSTORE_RETURN_IF_ERROR(read_call(place, std::move(call), into, policy));
   }
   BOOKSTORE_RETURN_IF_ERROR(target->nothing_else());
@@ -230,11 +239,10 @@ absl::StatusOr<FailurePolicy> parse_failure_policy(std::string_view text) {
     return wrong("/name", "a text of 1 to 48 bytes belongs here");
   }
   policy.name = std::string(name->get_string().c_str());
-  Breaker common;
   BOOKSTORE_ASSIGN_OR_RETURN(Fields breaker, fields.object("breaker"));
-  BOOKSTORE_RETURN_IF_ERROR(read_breaker(std::move(breaker), /*all=*/true, common));
+  BOOKSTORE_RETURN_IF_ERROR(read_breaker(std::move(breaker), /*all=*/true, policy.common_breaker));
   BOOKSTORE_ASSIGN_OR_RETURN(Fields calls, fields.object("calls"));
-  BOOKSTORE_RETURN_IF_ERROR(read_calls(std::move(calls), common, policy));
+  BOOKSTORE_RETURN_IF_ERROR(read_calls(std::move(calls), policy));
   BOOKSTORE_RETURN_IF_ERROR(fields.nothing_else());
   return policy;
 }
@@ -281,12 +289,15 @@ json::Object to_json(const FailurePolicy& policy) {
       object["without_it"] = place.without_it.front().name;
     }
     write_numbers<CallPolicy>(kCallNumbers, call, object);
+    if (place.may_hedge()) object[kHedge.name] = call.hedge_after_ms;
     object["breaker"] = breaker_json(call.breaker);
     json::Value& target = calls[place.target];
     if (target.is_null()) target = json::Object();
     target.get_object()[to_text(place.work)] = std::move(object);
   }
-  return {{"name", policy.name}, {"breaker", breaker_json({})}, {"calls", std::move(calls)}};
+  return {{"name", policy.name},
+          {"breaker", breaker_json(policy.common_breaker)},
+          {"calls", std::move(calls)}};
 }
 
 }  // namespace bookstore::resilience

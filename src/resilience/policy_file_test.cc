@@ -77,5 +77,20 @@ TEST(PolicyFile, ABadFileIsOneSentenceWithThePlace) {
             "/nowhere/policy.json: cannot be read");
 }
 
+TEST(PolicyFile, OnlySuggestionsAreHedgedAndWithinTheirTime) {
+  EXPECT_EQ(complaint(with("/calls/suggestions/browse/hedge_after_ms", 100)), "");
+  EXPECT_EQ(
+      complaint(with("/calls/suggestions/browse/hedge_after_ms", 1'000)),
+      "/calls/suggestions/browse/hedge_after_ms: must be below deadline_ms, or 0 for no hedge");
+  EXPECT_EQ(complaint(with("/calls/payment/checkout/hedge_after_ms", 100)),
+            "/calls/payment/checkout/hedge_after_ms: only suggestions for checkout and browse may "
+            "be hedged");
+}
+
+TEST(PolicyFile, TheBreakerOfAllIsShownAsTheFileHasIt) {
+  const json::Value shown = to_json(*parse_failure_policy(with("/breaker/calls_min", 7)));
+  EXPECT_EQ(shown.at_pointer("/breaker/calls_min").as_int64(), 7);
+}
+
 }  // namespace
 }  // namespace bookstore::resilience

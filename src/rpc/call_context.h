@@ -29,7 +29,8 @@ struct CallOptions {
   OrderScope order = {};
   std::string traceparent = {};
   // Retried (≤ 2 times, jittered, inside the deadline) when the server was not reached or shed the
-  // call. Leave false where only our own reply proves the outcome (Submit).
+  // call, and hedged where the policy says so. Leave false where only our own reply proves the
+  // outcome (Submit).
   bool idempotent = false;
   // One of the client's addresses; empty: any of them, in turn.
   std::string instance = {};

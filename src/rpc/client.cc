@@ -13,6 +13,7 @@
 #include "base/status.h"
 #include "rpc/error_detail.h"
 #include "rpc/hand_off.h"
+#include "rpc/hedged_call.h"
 #include "rpc/instance.h"
 #include "rpc/order_metadata.h"
 #include "rpc/wire.h"
@@ -45,20 +46,20 @@ class Client::Impl : public std::enable_shared_from_this<Client::Impl> {
         random_(random),
         instances_(config_, clock, random) {}
 
-  void enter(Attempts* attempts, const std::shared_ptr<Call>& call) {
+  void enter(const std::shared_ptr<Call>& call) {
     const std::lock_guard lock(mutex_);
-    in_flight_[attempts] = call;
+    in_flight_[call.get()] = call;
   }
-  void leave(Attempts* attempts) {
+  void leave(const Call* call) {
     const std::lock_guard lock(mutex_);
-    in_flight_.erase(attempts);
+    in_flight_.erase(call);
     if (in_flight_.empty()) idle_.notify_all();
   }
   void cancel_all_and_wait() {
     std::vector<std::shared_ptr<Call>> calls;
     {
       const std::lock_guard lock(mutex_);
-      for (const auto& [attempts, weak] : in_flight_) {
+      for (const auto& [address, weak] : in_flight_) {
         if (auto call = weak.lock()) calls.push_back(std::move(call));
       }
     }
@@ -76,36 +77,41 @@ class Client::Impl : public std::enable_shared_from_this<Client::Impl> {
  private:
   std::mutex mutex_;  // guards in_flight_
   std::condition_variable idle_;
-  std::map<Attempts*, std::weak_ptr<Call>> in_flight_;
+  std::map<const Call*, std::weak_ptr<Call>> in_flight_;
 };
 
 // One logical call. All its attempts at one process are inside one permit of that process' breaker.
 class Client::Impl::Attempts final : public Call, public std::enable_shared_from_this<Attempts> {
  public:
   Attempts(std::shared_ptr<Impl> client, resilience::Work work, std::string method,
-           std::string name, grpc::ByteBuffer request, google::protobuf::MessageLite* reply,
-           CallOptions options, std::function<void(absl::Status)> done)
+           std::string name, grpc::ByteBuffer request, CallOptions options)
       : client_(std::move(client)),
         work_(work),
         instance_(client_->instances_.find(options.instance)),
         method_(std::move(method)),
         name_(std::move(name)),
         request_(std::move(request)),
-        reply_(reply),
-        options_(std::move(options)),
-        done_(std::move(done)) {}
-
-  void start() {
-    client_->enter(this, shared_from_this());
+        options_(std::move(options)) {
     if (instance_ == nullptr) instance_ = &client_->instances_.choose(work_, nullptr);
-    absl::Status admitted = admit();
-    if (admitted.ok()) return attempt();
-    // Not from here: the caller's own locks may be held.
-    if (options_.order.recorder) {
-      options_.order.recorder->local(
-          absl::StrCat(name_, absl::IsDeadlineExceeded(admitted) ? " too late" : " spared"));
-    }
-    after(0, [status = std::move(admitted)](Attempts& self) { self.finish(status); });
+  }
+
+  // Once. What is handed back stands for the call and its hedge, where the policy has one.
+  CallHandle start(google::protobuf::MessageLite* reply, HedgedCall::Done done) {
+    // A second Init would only be refused: its epoch is taken.
+    const bool harmless = options_.idempotent && name_ != "Init";
+    const base::DurationMs after_ms =
+        harmless ? line().guard.hedge_after_ms(client_->clock_.steady_ms()) : 0;
+    if (after_ms == 0) return start_alone(reply, std::move(done));
+    const auto both = std::make_shared<HedgedCall>(reply);
+    client_->enter(both);
+    both->start(
+        std::bind_front(&Attempts::start_alone, this), after_ms,
+        std::bind_front(&Attempts::start_as_hedge, make_hedge()),
+        [client = client_, call = both.get(), done = std::move(done)](absl::Status status) mutable {
+          std::exchange(done, nullptr)(std::move(status));
+          client->leave(call);
+        });
+    return both;
   }
 
   void cancel() override {
@@ -125,6 +131,41 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
 
  private:
   Guards::Line& line() { return instance_->guards().of(work_); }
+
+  // Within the first call's time, and at another instance where any may answer.
+  std::shared_ptr<Attempts> make_hedge() {
+    CallOptions options = options_;
+    options.deadline = options.deadline.at_most(client_->clock_, line().guard.deadline_ms());
+    options.idempotent = false;  // it is a repetition itself
+    if (options.instance.empty())
+      options.instance = client_->instances_.choose(work_, instance_).address();
+    return std::make_shared<Attempts>(client_, work_, method_, name_, request_, std::move(options));
+  }
+
+  CallHandle start_as_hedge(google::protobuf::MessageLite* reply, HedgedCall::Done done) {
+    if (!line().guard.may_hedge()) return nullptr;
+    ++instance_->tally.hedges;
+    return start_alone(reply, std::move(done));
+  }
+
+  CallHandle start_alone(google::protobuf::MessageLite* reply, HedgedCall::Done done) {
+    reply_ = reply;
+    done_ = std::move(done);
+    first_attempt();
+    return shared_from_this();
+  }
+
+  void first_attempt() {
+    client_->enter(shared_from_this());
+    absl::Status admitted = admit();
+    if (admitted.ok()) return attempt();
+    // Not from here: the caller's own locks may be held.
+    if (options_.order.recorder) {
+      options_.order.recorder->local(
+          absl::StrCat(name_, absl::IsDeadlineExceeded(admitted) ? " too late" : " spared"));
+    }
+    after(0, [status = std::move(admitted)](Attempts& self) { self.finish(status); });
+  }
 
   // A permit to call the instance; otherwise why there is none.
   absl::Status admit() {
@@ -300,7 +341,7 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
   const std::string method_;
   const std::string name_;
   const grpc::ByteBuffer request_;
-  google::protobuf::MessageLite* const reply_;
+  google::protobuf::MessageLite* reply_ = nullptr;
   CallOptions options_;  // the deadline is settled at the start
   std::function<void(absl::Status)> done_;
   grpc::ByteBuffer response_;
@@ -324,11 +365,10 @@ CallHandle Client::start(const char* service, const char* name,
                          const google::protobuf::MessageLite& request,
                          google::protobuf::MessageLite* reply, CallOptions options,
                          std::function<void(absl::Status)> done) {
-  auto attempts = std::make_shared<Impl::Attempts>(
-      impl_, work_of(service, name), absl::StrCat("/", service, "/", name), name,
-      to_buffer(request), reply, std::move(options), std::move(done));
-  attempts->start();
-  return attempts;
+  auto attempts = std::make_shared<Impl::Attempts>(impl_, work_of(service, name),
+                                                   absl::StrCat("/", service, "/", name), name,
+                                                   to_buffer(request), std::move(options));
+  return attempts->start(reply, std::move(done));
 }
 
 absl::Status Client::start_and_wait(const char* service, const char* name,
@@ -368,7 +408,8 @@ std::vector<BreakerReport> Client::breakers() const {
 
 Client::Counters Client::counters(size_t peer) const {
   const Instance::Tally& tally = impl_->instances_[peer].tally;
-  return {tally.calls, tally.failures, tally.retries, tally.refused, tally.without_order};
+  return {tally.calls,  tally.failures, tally.retries,
+          tally.hedges, tally.refused,  tally.without_order};
 }
 
 Client::Counters Client::counters() const {
@@ -378,6 +419,7 @@ Client::Counters Client::counters() const {
     sum.calls += one.calls;
     sum.failures += one.failures;
     sum.retries += one.retries;
+    sum.hedges += one.hedges;
     sum.refused_by_breaker += one.refused_by_breaker;
     sum.without_order += one.without_order;
   }

@@ -47,7 +47,8 @@ class Client {
     const resilience::PolicyInForce* policies = &resilience::PolicyInForce::of_process();
   };
   struct Counters {
-    uint64_t calls = 0, failures = 0, retries = 0, refused_by_breaker = 0, without_order = 0;
+    uint64_t calls = 0, failures = 0, retries = 0, hedges = 0, refused_by_breaker = 0,
+             without_order = 0;
   };
   // One process behind the service: its breakers and counters are its own. Where there are several
   // their names are "fraud-1", "fraud-2", in the order of the addresses.

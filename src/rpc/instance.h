@@ -30,7 +30,8 @@ class Instance {
            base::Random& random);
 
   struct Tally {
-    std::atomic<uint64_t> calls{0}, failures{0}, retries{0}, refused{0}, without_order{0};
+    std::atomic<uint64_t> calls{0}, failures{0}, retries{0}, hedges{0}, refused{0},
+        without_order{0};
     std::atomic<int> under_way{0};
   };
   Tally tally;

@@ -1,6 +1,8 @@
 #include "checkout/runner.h"
 
 #include <algorithm>
+#include <mutex>
+#include <optional>
 #include <utility>
 
 #include "base/check.h"
@@ -10,19 +12,26 @@
 #include "checkout/shared.h"
 #include "checkout/takeover.h"
 #include "orders/lease.h"
-#include "resilience/adaptive_limit.h"
+#include "resilience/admission.h"
 #include "telemetry/throttle.h"
+#include "telemetry/trace.h"
 
 namespace bookstore::checkout {
 
 namespace {
 
-constexpr base::DurationMs kCalmMs = 120;
-constexpr int64_t kAtOnceMin = 32;
+struct Shopper {
+  std::shared_ptr<Checkout> checkout;
+  std::function<void(Answer)> done;
+};
+using Admission = resilience::Admission<Shopper>;
 
-resilience::AdaptiveLimit::Config limit_of(size_t threads) {
-  const auto most = static_cast<int64_t>(threads);
-  return {.min = std::min(most, kAtOnceMin), .max = most, .calm_ms = kCalmMs};
+// Who has waited in line must still have the time to be checked.
+resilience::AdmissionConfig admission_of(size_t threads, base::DurationMs request_ms) {
+  resilience::AdmissionConfig config{.patience_ms = request_ms / 2};
+  config.limit.max = static_cast<int64_t>(threads);
+  config.limit.min = std::min(config.limit.min, config.limit.max);
+  return config;
 }
 
 }  // namespace
@@ -30,7 +39,9 @@ resilience::AdaptiveLimit::Config limit_of(size_t threads) {
 class Runner::Impl {
  public:
   Impl(Config config, Services services)
-      : shared_(std::move(config), services), limit_(limit_of(services.threads.threads_max())) {
+      : shared_(std::move(config), services),
+        admission_(admission_of(services.threads.threads_max(), shared_.config.request_ms)) {
+    shared_.counters.at_once_max = static_cast<uint64_t>(admission_.limit());
     // An order must not be taken from a request that is still working on it.
     BOOKSTORE_CHECK(shared_.config.lease_ms > shared_.config.request_ms, "lease ",
                     shared_.config.lease_ms, " request ", shared_.config.request_ms);
@@ -43,17 +54,23 @@ class Runner::Impl {
     threads().stop();
   }
 
+  std::optional<Answer> shed(std::string_view traceparent) {
+    if (const std::lock_guard lock(mutex_); !admission_.sheds(now_ms())) return std::nullopt;
+    ++shared_.counters.started;
+    ++shared_.counters.unavailable;
+    count_shed();
+    return problem_answer(make_problem("overloaded", "", telemetry::trace_id(traceparent)));
+  }
+
   void run(CheckoutRequest request, RequestContext context, std::function<void(Answer)> done) {
     ++shared_.counters.started;
-    const auto checkout =
-        std::make_shared<Checkout>(shared_, std::move(request), std::move(context));
-    if (resilience::submit_within(limit_, threads(), resilience::Work::kCheckout,
-                                  shared_.services.clock,
-                                  [checkout, done] { done(checkout->run()); }))
-      return;
-    telemetry::Throttle("checkouts_shed", "", 1'000)
-        .log(telemetry::Level::kWarning, {{"max", std::to_string(limit_.limit())}});
-    done(checkout->overloaded());
+    std::optional<Shopper> next =
+        arrive({std::make_shared<Checkout>(shared_, std::move(request), std::move(context)),
+                std::move(done)});
+    while (next && !threads().try_submit([this, next] { serve(next); })) {
+      turn_away(*next);
+      next = leave(std::nullopt);
+    }
   }
 
   void start_workers() {
@@ -76,10 +93,48 @@ class Runner::Impl {
  private:
   base::WorkerPool& threads() { return shared_.services.threads; }
 
+  // And whoever gets the place afterwards: the thread is there already.
+  void serve(std::optional<Shopper> shopper) {
+    while (shopper) {
+      const base::SteadyMs began_ms = now_ms();
+      shopper->done(shopper->checkout->run());
+      shopper = leave(now_ms() - began_ms);
+    }
+  }
+
+  // Both: who runs now.
+  std::optional<Shopper> arrive(Shopper shopper) {
+    return take_turn([&] { return admission_.arrive(std::move(shopper), now_ms()); });
+  }
+  std::optional<Shopper> leave(std::optional<base::DurationMs> took_ms) {
+    return take_turn([&] { return admission_.leave(took_ms, now_ms()); });
+  }
+
+  std::optional<Shopper> take_turn(const std::function<Admission::Turn()>& change) {
+    std::unique_lock lock(mutex_);
+    Admission::Turn turn = change();
+    shared_.counters.at_once_max = static_cast<uint64_t>(admission_.limit());
+    lock.unlock();
+    for (const Shopper& refused : turn.refused) turn_away(refused);
+    return std::move(turn.runs);
+  }
+
+  void turn_away(const Shopper& shopper) {
+    count_shed();
+    shopper.done(shopper.checkout->overloaded());
+  }
+
+  void count_shed() {
+    ++shared_.counters.shed;
+    telemetry::Throttle("checkouts_shed", "", 1'000)
+        .log(telemetry::Level::kWarning, {{"max", std::to_string(shared_.counters.at_once_max)}});
+  }
+
+  base::SteadyMs now_ms() const { return shared_.services.clock.steady_ms(); }
+
   Shared shared_;
-  // Fewer at once as soon as all of them become slow: who would only make the others wait is told
-  // to come again while that costs nothing.
-  resilience::AdaptiveLimit limit_;
+  std::mutex mutex_;  // guards admission_
+  Admission admission_;
   std::unique_ptr<Takeover> takeover_;
   std::unique_ptr<CleanUp> clean_up_;
 };
@@ -87,6 +142,10 @@ class Runner::Impl {
 Runner::Runner(Config config, Services services)
     : impl_(std::make_unique<Impl>(std::move(config), services)) {}
 Runner::~Runner() = default;
+
+std::optional<Answer> Runner::shed(std::string_view traceparent) {
+  return impl_->shed(traceparent);
+}
 
 void Runner::run(CheckoutRequest request, RequestContext context,
                  std::function<void(Answer)> done) {

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "absl/status/statusor.h"
@@ -73,16 +74,16 @@ class Runner {
     postgres::Pool& pool;  // of keys and prices
     const crypto::Secret& platform_key;
     // A thread for each checkout under way, and nobody else's: the runner stops it. Without a line
-    // to wait in: a request that would wait longer than it may take helps nobody, and costs the
-    // ones before it their time.
+    // of its own: who waits, and how long, resilience::Admission says.
     base::WorkerPool& threads;
     const base::Clock& clock;
     base::Random& random;
   };
   struct Counters {
+    std::atomic<uint64_t> at_once_max{0};  // a level: how many checkouts may run now
     std::atomic<uint64_t> started{0}, accepted{0}, in_review{0}, rejected{0}, replayed{0},
-        refused{0}, unavailable{0}, unknown{0}, steps_cancelled{0}, begun_anew{0}, taken_over{0},
-        reviews_approved{0}, reviews_declined{0}, reviews_overdue{0}, cleaned_up{0},
+        refused{0}, unavailable{0}, unknown{0}, shed{0}, steps_cancelled{0}, begun_anew{0},
+        taken_over{0}, reviews_approved{0}, reviews_declined{0}, reviews_overdue{0}, cleaned_up{0},
         clean_up_calls{0}, clean_up_conflicts{0};
   };
 
@@ -93,8 +94,11 @@ class Runner {
   Runner(const Runner&) = delete;
   Runner& operator=(const Runner&) = delete;
 
-  // `done` runs exactly once, on the checkout's thread, or at once on the caller's when there is
-  // none (503 `overloaded`, before anything is read or written). Any thread.
+  // In a flood: the refusal of a request that need not even be read. Else run() it. Any thread.
+  std::optional<Answer> shed(std::string_view traceparent);
+
+  // `done` runs exactly once: on the checkout's thread or, with 503 `overloaded` and before
+  // anything is read or written, on that of this or another caller. Any thread.
   void run(CheckoutRequest request, RequestContext context, std::function<void(Answer)> done);
 
   // An operator's decision about an order in review; see review.h. `done` as above:

@@ -32,6 +32,12 @@ void checkout_order(const Shop& shop, const std::shared_ptr<http::Exchange>& exc
   auto customer_id = customer_at_the_door(*exchange, shop, Token::kForgiven);
   if (!customer_id) return;
   std::string body = exchange->take_body();
+  auto respond = shop.meter.counted(
+      [exchange](checkout::Answer answer) { exchange->respond(response_of(std::move(answer))); });
+  if (auto refusal = shop.runner.shed(request.traceparent)) {
+    json::wipe(body);
+    return respond(*std::move(refusal));
+  }
   auto parsed = checkout::parse_request(body);
   json::wipe(body);
   if (const auto* bad = std::get_if<checkout::BadRequest>(&parsed)) {
@@ -40,9 +46,7 @@ void checkout_order(const Shop& shop, const std::shared_ptr<http::Exchange>& exc
   shop.runner.run(std::move(std::get<checkout::CheckoutRequest>(parsed)),
                   {std::string(request.header("Idempotency-Key")), request.traceparent,
                    shop.trusted_proxies.client_of(request), *std::move(customer_id)},
-                  shop.meter.counted([exchange](checkout::Answer answer) {
-                    exchange->respond(response_of(std::move(answer)));
-                  }));
+                  std::move(respond));
 }
 
 // For a page that was closed before its answer came.

@@ -22,6 +22,7 @@ void export_peer(telemetry::Registry& metrics, const rpc::Client& client, size_t
   calls("calls", &rpc::Client::Counters::calls);
   calls("failures", &rpc::Client::Counters::failures);
   calls("retries", &rpc::Client::Counters::retries);
+  calls("hedges", &rpc::Client::Counters::hedges);
   calls("refused_by_breaker", &rpc::Client::Counters::refused_by_breaker);
   calls("without_order", &rpc::Client::Counters::without_order);
   metrics.export_level(
@@ -61,6 +62,10 @@ void export_runner(telemetry::Registry& metrics, const checkout::Runner& runner)
   outcome("unknown", &Counters::unknown);
   metrics.export_total("bookstore_checkouts_started_total", "Checkouts begun.", {},
                        [&runner] { return runner.counters().started.load(); });
+  metrics.export_total("bookstore_checkouts_shed_total", "Checkouts refused for want of room.", {},
+                       [&runner] { return runner.counters().shed.load(); });
+  metrics.export_level("bookstore_checkouts_limit", "How many checkouts may run at once now.", {},
+                       [&runner] { return static_cast<double>(runner.counters().at_once_max); });
   metrics.export_total("bookstore_checkout_steps_cancelled_total",
                        "Steps that an early end cancelled in flight.", {},
                        [&runner] { return runner.counters().steps_cancelled.load(); });

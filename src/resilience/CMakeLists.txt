@@ -1,11 +1,11 @@
 # What to do about others that fail: decided here, applied by rpc, http and checkout. Pure.
 bookstore_library(NAME resilience LAYER 1
-  HDRS adaptive_limit.h circuit_breaker.h failure_policy.h guard.h retry_budget.h
-  SRCS adaptive_limit.cc circuit_breaker.cc failure_policy.cc guard.cc
+  HDRS adaptive_limit.h admission.h circuit_breaker.h failure_policy.h guard.h latency_limit.h retry_budget.h
+  SRCS adaptive_limit.cc circuit_breaker.cc failure_policy.cc guard.cc latency_limit.cc
   DEPS base)
 
 bookstore_test(NAME resilience_test LABELS fast pure DEPS resilience
-  SRCS adaptive_limit_test.cc circuit_breaker_test.cc guard_test.cc)
+  SRCS adaptive_limit_test.cc admission_test.cc circuit_breaker_test.cc guard_test.cc)
 bookstore_test(NAME resilience_allocation_test LABELS fast pure DEPS resilience SRCS allocation_test.cc)
 
 # The policy of data/ is built in, so that a process without a file has one.

@@ -59,13 +59,12 @@ void AdaptiveLimit::abandon(Work work) {
 
 void AdaptiveLimit::leave(Work work, base::DurationMs waited_ms, base::DurationMs worked_ms,
                           base::SteadyMs now_ms) {
-  const base::DurationMs elsewhere_ms = std::max<base::DurationMs>(0, worked_ms - config_.calm_ms);
   const std::lock_guard lock(mutex_);
   --inside_[static_cast<size_t>(work)];
   --inside_all_;
   ++calls_;
-  waited_ms_ += waited_ms + elsewhere_ms;
-  worked_ms_ += worked_ms - elsewhere_ms;
+  waited_ms_ += waited_ms;
+  worked_ms_ += worked_ms;
   if (calls_ >= config_.window_calls && now_ms - window_began_ms_ >= config_.window_ms)
     judge_locked(now_ms);
 }

@@ -4,7 +4,6 @@
 #include <atomic>
 #include <cstdint>
 #include <functional>
-#include <limits>
 #include <mutex>
 
 #include "base/clock.h"
@@ -27,8 +26,6 @@ class AdaptiveLimit {
     base::DurationMs tolerated_ms = 10;  // in line, whatever the work takes
     base::DurationMs window_ms = 100;    // between two judgements
     int64_t window_calls = 20;
-    // Work beyond this was spent in lines elsewhere: of a call that is made of others'.
-    base::DurationMs calm_ms = std::numeric_limits<base::DurationMs>::max();
   };
   // For a pool of so many threads and so long a line.
   static Config of_pool(size_t threads, size_t queue);

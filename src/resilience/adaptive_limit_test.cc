@@ -120,13 +120,12 @@ TEST(AdaptiveLimit, WhoIsRefusedBecauseThePoolIsFullHasLeft) {
   EXPECT_TRUE(limit.enter(Work::kBrowse));
 }
 
-// Of calls that wait at others, most of the work is waiting; and who is refused for want of a
-// thread must not count as one that was served at once.
-TEST(AdaptiveLimit, FallsWhenCallsAreSlowElsewhereHoweverManyAreRefused) {
-  AdaptiveLimit limit({.min = 4, .max = 100, .calm_ms = 50});
+// Who is refused for want of a thread must not count as one that was served at once.
+TEST(AdaptiveLimit, FallsWhenCallsWaitLongHoweverManyAreRefused) {
+  AdaptiveLimit limit({.min = 4, .max = 100});
   for (base::SteadyMs now_ms = 0; now_ms < 5'000; now_ms += 5) {
     ASSERT_TRUE(limit.enter(Work::kCheckout));
-    limit.leave(Work::kCheckout, 0, 500, now_ms);
+    limit.leave(Work::kCheckout, 450, 50, now_ms);
     for (int refused = 0; refused < 20; ++refused) {
       if (limit.enter(Work::kCheckout)) limit.abandon(Work::kCheckout);
     }

@@ -1,0 +1,114 @@
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "base/clock.h"
+#include "resilience/latency_limit.h"
+
+namespace bookstore::resilience {
+
+struct AdmissionConfig {
+  LatencyLimit::Config limit = {};  // its `max` bounds those who run and those who wait together
+  base::DurationMs patience_ms = 1'000;
+  // In a flood: just enough wait that no place stays free when many end together.
+  base::DurationMs flood_patience_ms = 20;
+  int64_t flood_line_percent = 30;  // of the limit
+  base::DurationMs ebb_ms = 200;    // without a refusal: it is over
+};
+
+// Who runs, who waits and who is refused, where a request is made of calls to others.
+//
+// A stall of the disk and a flood begin alike, and want the opposite: after the stall everybody can
+// be served, in the flood each one more makes all slower. So few run, and the others wait where
+// they cost nothing. The newest goes first: whoever is served in a flood has hardly waited. A line
+// that has stood for `patience_ms` is a flood, and nobody is kept in it (controlled delay with
+// LIFO: Maurer, "Fail at Scale", ACM Queue 13(8), 2015).
+//
+// Each request comes out exactly once. Time is looked at when somebody arrives or leaves, so those
+// who run must have a deadline. Pure; not thread safe.
+template <class Request>
+class Admission {
+ public:
+  struct Turn {
+    std::optional<Request> runs;  // and then calls leave()
+    std::vector<Request> refused;
+  };
+
+  explicit Admission(const AdmissionConfig& config) : config_(config), limit_(config.limit) {}
+
+  // True: who comes now is refused, and nobody need read his request. He does not arrive().
+  bool sheds(base::SteadyMs now_ms) {
+    if (!flooded(now_ms) || line_.empty() || overdue(line_.front(), now_ms)) return false;
+    if (100 * std::ssize(line_) < config_.flood_line_percent * limit()) return false;
+    flood_until_ms_ = now_ms + config_.ebb_ms;
+    return true;
+  }
+
+  Turn arrive(Request request, base::SteadyMs now_ms) {
+    line_.push_back({std::move(request), now_ms});
+    return next_turn(now_ms);
+  }
+
+  // Without `took_ms`: it could not begin, which says nothing of how long others take.
+  Turn leave(std::optional<base::DurationMs> took_ms, base::SteadyMs now_ms) {
+    --running_;
+    if (took_ms) limit_.note(*took_ms, full_since_ms_ || flooded(now_ms), now_ms);
+    return next_turn(now_ms);
+  }
+
+  int64_t limit() const { return limit_.value(); }
+
+ private:
+  struct Waiting {
+    Request request;
+    base::SteadyMs since_ms;
+  };
+
+  bool flooded(base::SteadyMs now_ms) const {
+    return now_ms < flood_until_ms_ ||
+           (full_since_ms_ && now_ms - *full_since_ms_ > config_.patience_ms);
+  }
+  bool overdue(const Waiting& waiting, base::SteadyMs now_ms) const {
+    return now_ms - waiting.since_ms > config_.flood_patience_ms;
+  }
+
+  Turn next_turn(base::SteadyMs now_ms) {
+    Turn turn{.refused = take_hopeless(now_ms)};
+    if (running_ >= limit()) {
+      if (!full_since_ms_) full_since_ms_ = now_ms;
+      return turn;
+    }
+    if (!line_.empty()) {
+      turn.runs = std::move(line_.back().request);
+      line_.pop_back();
+      ++running_;
+    }
+    if (line_.empty() && running_ < limit()) full_since_ms_.reset();
+    return turn;
+  }
+
+  std::vector<Request> take_hopeless(base::SteadyMs now_ms) {
+    const bool flood = flooded(now_ms);
+    std::vector<Request> hopeless;
+    while (!line_.empty() && (running_ + std::ssize(line_) > config_.limit.max ||
+                              (flood && overdue(line_.front(), now_ms)))) {
+      hopeless.push_back(std::move(line_.front().request));
+      line_.pop_front();
+    }
+    if (flood && !hopeless.empty()) flood_until_ms_ = now_ms + config_.ebb_ms;
+    return hopeless;
+  }
+
+  const AdmissionConfig config_;
+  LatencyLimit limit_;
+  int64_t running_ = 0;                          // above 0 while anybody waits
+  std::deque<Waiting> line_;                     // the oldest first
+  std::optional<base::SteadyMs> full_since_ms_;  // no place has stayed free since then
+  base::SteadyMs flood_until_ms_ = 0;
+};
+
+}  // namespace bookstore::resilience

@@ -1,0 +1,45 @@
+#include "resilience/latency_limit.h"
+
+#include <algorithm>
+
+#include "base/check.h"
+
+namespace bookstore::resilience {
+namespace {
+
+constexpr base::DurationMs kWindowMs = 100;
+constexpr int64_t kWindowRequests = 20;
+constexpr double kTolerance = 1.25;  // times what is usual
+constexpr double kLearning = 0.05;   // the weight of one window in what is usual
+constexpr double kNearMin = 1.05;
+// The effect of a change shows a window later: larger steps would swing.
+constexpr double kStepDown = 0.85, kStepUp = 1.1;
+
+}  // namespace
+
+LatencyLimit::LatencyLimit(const Config& config)
+    : config_(config), limit_(static_cast<double>(config.min)) {
+  BOOKSTORE_CHECK(0 < config.min && config.min <= config.max, config.min, " ", config.max);
+}
+
+void LatencyLimit::note(base::DurationMs took_ms, bool full, base::SteadyMs now_ms) {
+  ++window_.requests;
+  window_.took_ms += took_ms;
+  window_.full |= full;
+  if (window_.requests < kWindowRequests || now_ms - window_.began_ms < kWindowMs) return;
+  judge(static_cast<double>(window_.took_ms) / static_cast<double>(window_.requests), window_.full);
+  window_ = {.began_ms = now_ms};
+}
+
+void LatencyLimit::judge(double mean_ms, bool full) {
+  const bool fewest = limit_ < kNearMin * static_cast<double>(config_.min);
+  if (!full || fewest) usual_ms_ += (usual_ms_ == 0 ? 1 : kLearning) * (mean_ms - usual_ms_);
+  if (!full) return;
+  // Little's law: where no more get through, the time of each goes with their number.
+  const double wanted_ms = std::max(static_cast<double>(config_.quick_ms), kTolerance * usual_ms_);
+  const double step = std::clamp(wanted_ms / std::max(mean_ms, 1.0), kStepDown, kStepUp);
+  limit_ =
+      std::clamp(limit_ * step, static_cast<double>(config_.min), static_cast<double>(config_.max));
+}
+
+}  // namespace bookstore::resilience

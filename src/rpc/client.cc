@@ -170,6 +170,7 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
   // A permit to call the instance; otherwise why there is none.
   absl::Status admit() {
     ++instance_->tally.calls;
+    known_to_be_gone_ = instance_->unreachable();
     if (options_.order.recorder == nullptr) ++instance_->tally.without_order;
     const base::SteadyMs now_ms = client_->clock_.steady_ms();
     const auto admission = line().guard.admit(options_.deadline.remaining_ms(client_->clock_),
@@ -240,7 +241,7 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
     {
       const std::lock_guard lock(mutex_);
       context_.reset();
-      again = !cancelled_ && options_.idempotent && worth_another_attempt(status);
+      again = !cancelled_ && options_.idempotent && worth_another_attempt(status) && !in_vain();
     }
     const base::DurationMs pause_ms = backoff_ms();
     if (!again || options_.deadline.remaining_ms(client_->clock_) <= pause_ms ||
@@ -252,9 +253,17 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
     after(pause_ms, [status = std::move(status)](Attempts& self) { self.attempt_again(status); });
   }
 
+  bool may_go_elsewhere() const {
+    return options_.instance.empty() && client_->instances_.size() > 1;
+  }
+  // Who was gone before this call and still is will not be back in 20 ms, and a shopper would wait.
+  bool in_vain() const {
+    return known_to_be_gone_ && instance_->unreachable() && !may_go_elsewhere();
+  }
+
   // Elsewhere, where the caller has named no instance and there is another.
   void attempt_again(const absl::Status& last) {
-    if (options_.instance.empty() && client_->instances_.size() > 1) {
+    if (may_go_elsewhere()) {
       settle(last, /*by_us=*/false);
       instance_ = &client_->instances_.choose(work_, instance_);
       if (!admit().ok()) return finish(last);
@@ -337,7 +346,8 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
 
   const std::shared_ptr<Impl> client_;
   const resilience::Work work_;
-  Instance* instance_;  // that is asked now
+  Instance* instance_;             // that is asked now
+  bool known_to_be_gone_ = false;  // when it was first asked
   const std::string method_;
   const std::string name_;
   const grpc::ByteBuffer request_;

@@ -45,6 +45,8 @@ class Instance {
   // How a call ended. Tells the log when calls no longer arrive there, and when they do again;
   // whoever refuses a call is there.
   void note(const absl::Status& status);
+  // The last call found nobody at its address.
+  bool unreachable() const { return lost_at_ms_ != 0; }
 
  private:
   const Client::Peer peer_;

@@ -97,5 +97,15 @@ TEST_F(InstancesTest, WhoeverFailedAnOrderIsNotWhereItBeginsAnew) {
     EXPECT_NE(client_->choose(peer.address), peer.address);
 }
 
+TEST_F(InstancesTest, NobodyWaitsToAskAgainWhoWasGoneBefore) {
+  servers_[0].reset();
+  const std::string gone = client_->peers()[0].address;
+  EXPECT_FALSE(ask(gone).ok());
+  EXPECT_EQ(client_->counters().retries, 2u) << "it might have been a moment's trouble";
+  EXPECT_FALSE(ask(gone).ok());
+  EXPECT_EQ(client_->counters().retries, 2u);
+  for (int i = 0; i < 8; ++i) EXPECT_TRUE(ask().ok()) << "the other is still asked in its place";
+}
+
 }  // namespace
 }  // namespace bookstore::rpc

@@ -142,6 +142,11 @@ TEST_F(RpcTest, CancellingReachesTheHandlerAndEndsTheCall) {
   left.wait();
   EXPECT_EQ(client_->breakers().front().now.state, resilience::CircuitBreaker::State::kClosed);
   EXPECT_EQ(client_->counters().failures, 0u) << "our own cancellation is no failure of the peer";
+  server_->shutdown(base::Deadline::after(clock_, 5'000));  // it has answered, to nobody
+  telemetry::Registry metrics;
+  server_->export_metrics(metrics);
+  EXPECT_THAT(metrics.render(),
+              ::testing::HasSubstr("served_cancelled_total{method=\"ScoreOrder\"} 1"));
 }
 
 TEST_F(RpcTest, TheDeadlineEndsACallWhoseHandlerIsSilent) {

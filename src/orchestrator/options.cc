@@ -37,7 +37,7 @@ void Options::declare(process::Process& process) {
   process.option("database-threads", &database_threads,
                  "Threads that wait for the database, each with a connection", 1, 64);
   process.option("queue", &queue, "Tasks that may wait for a thread before 503", 16, 100'000);
-  process.option("checkouts", &checkouts, "Checkouts under way at once, a thread each, before 503",
+  process.option("checkouts", &checkouts, "Checkouts that run or wait for their turn, before 503",
                  1, 4'096);
   process.option("connections", &connections, "HTTP connections at once before 503", 1, 100'000);
 

@@ -20,11 +20,19 @@ namespace bookstore::checkout {
 
 namespace {
 
+constexpr base::DurationMs kComplainsMs = 5'000;  // after a refusal
+
 struct Shopper {
   std::shared_ptr<Checkout> checkout;
   std::function<void(Answer)> done;
 };
 using Admission = resilience::Admission<Shopper>;
+
+Shopper take_last(std::vector<Shopper>& shoppers) {
+  Shopper last = std::move(shoppers.back());
+  shoppers.pop_back();
+  return last;
+}
 
 // Who has waited in line must still have the time to be checked.
 resilience::AdmissionConfig admission_of(size_t threads, base::DurationMs request_ms) {
@@ -64,13 +72,13 @@ class Runner::Impl {
 
   void run(CheckoutRequest request, RequestContext context, std::function<void(Answer)> done) {
     ++shared_.counters.started;
-    std::optional<Shopper> next =
-        arrive({std::make_shared<Checkout>(shared_, std::move(request), std::move(context)),
-                std::move(done)});
-    while (next && !threads().try_submit([this, next] { serve(next); })) {
-      turn_away(*next);
-      next = leave(std::nullopt);
-    }
+    start(arrive({std::make_shared<Checkout>(shared_, std::move(request), std::move(context)),
+                  std::move(done)}));
+  }
+
+  std::string complaint() const {
+    if (now_ms() >= complains_until_ms_) return "";
+    return "more come than can be worked off, and some hear 'overloaded'";
   }
 
   void start_workers() {
@@ -93,30 +101,43 @@ class Runner::Impl {
  private:
   base::WorkerPool& threads() { return shared_.services.threads; }
 
+  // Each on a thread of its own.
+  void start(std::vector<Shopper> shoppers) {
+    while (!shoppers.empty()) {
+      Shopper next = take_last(shoppers);
+      if (threads().try_submit([this, next]() mutable { serve(std::move(next)); })) continue;
+      turn_away(next);
+      for (Shopper& other : leave(std::nullopt)) shoppers.push_back(std::move(other));
+    }
+  }
+
   // And whoever gets the place afterwards: the thread is there already.
-  void serve(std::optional<Shopper> shopper) {
-    while (shopper) {
+  void serve(Shopper shopper) {
+    for (;;) {
       const base::SteadyMs began_ms = now_ms();
-      shopper->done(shopper->checkout->run());
-      shopper = leave(now_ms() - began_ms);
+      shopper.done(shopper.checkout->run());
+      std::vector<Shopper> next = leave(now_ms() - began_ms);
+      if (next.empty()) return;
+      shopper = take_last(next);
+      start(std::move(next));
     }
   }
 
   // Both: who runs now.
-  std::optional<Shopper> arrive(Shopper shopper) {
+  std::vector<Shopper> arrive(Shopper shopper) {
     return take_turn([&] { return admission_.arrive(std::move(shopper), now_ms()); });
   }
-  std::optional<Shopper> leave(std::optional<base::DurationMs> took_ms) {
+  std::vector<Shopper> leave(std::optional<base::DurationMs> took_ms) {
     return take_turn([&] { return admission_.leave(took_ms, now_ms()); });
   }
 
-  std::optional<Shopper> take_turn(const std::function<Admission::Turn()>& change) {
+  std::vector<Shopper> take_turn(const std::function<Admission::Turn()>& change) {
     std::unique_lock lock(mutex_);
     Admission::Turn turn = change();
     shared_.counters.at_once_max = static_cast<uint64_t>(admission_.limit());
     lock.unlock();
     for (const Shopper& refused : turn.refused) turn_away(refused);
-    return std::move(turn.runs);
+    return std::move(turn.run);
   }
 
   void turn_away(const Shopper& shopper) {
@@ -126,6 +147,7 @@ class Runner::Impl {
 
   void count_shed() {
     ++shared_.counters.shed;
+    complains_until_ms_ = now_ms() + kComplainsMs;
     telemetry::Throttle("checkouts_shed", "", 1'000)
         .log(telemetry::Level::kWarning, {{"max", std::to_string(shared_.counters.at_once_max)}});
   }
@@ -133,6 +155,7 @@ class Runner::Impl {
   base::SteadyMs now_ms() const { return shared_.services.clock.steady_ms(); }
 
   Shared shared_;
+  std::atomic<base::SteadyMs> complains_until_ms_{0};
   std::mutex mutex_;  // guards admission_
   Admission admission_;
   std::unique_ptr<Takeover> takeover_;
@@ -162,6 +185,10 @@ void Runner::report_decline(std::string order_id) {
 
 void Runner::start_workers() {
   impl_->start_workers();
+}
+
+std::string Runner::complaint() const {
+  return impl_->complaint();
 }
 
 const Runner::Counters& Runner::counters() const {

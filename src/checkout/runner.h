@@ -113,6 +113,8 @@ class Runner {
   // one that cleans up at the checkers. Once.
   void start_workers();
 
+  // For operators, when checkouts were refused for want of room a moment ago; else empty.
+  std::string complaint() const;
   const Counters& counters() const;
   DeclineReports::Counters decline_reports() const;
 

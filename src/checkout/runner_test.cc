@@ -433,7 +433,9 @@ TEST_F(RunnerTest, OneCheckoutTooManyIsToldToComeAgainAndCostsNothing) {
   });
   auto first = begin(cart(), kKey);
   checking.wait();
+  EXPECT_EQ(platform_->runner.complaint(), "");
   const Answer second = checkout(cart(), "a-shopper-s-key-2");
+  EXPECT_THAT(platform_->runner.complaint(), HasSubstr("overloaded"));
   EXPECT_EQ(second.status, 503);
   EXPECT_EQ(code(second), "overloaded");
   EXPECT_EQ(header(second, "Retry-After"), "1");

@@ -48,7 +48,7 @@ class Combiner {
   // DEADLINE_EXCEEDED without a SQLSTATE also means that its turn never came. Where one request
   // makes the database refuse them all, each caller hears what the database says of its own.
   absl::StatusOr<Reply> call(const Request& request, base::Deadline deadline) {
-    if (deadline.remaining_ms(clock_) < config_.hurry_ms) return run_alone(request, deadline);
+    if (in_a_hurry(deadline)) return run_alone(request, deadline);
     Caller me{&request, deadline};
     std::unique_lock lock(mutex_);
     waiting_.push_back(&me);
@@ -114,9 +114,29 @@ class Combiner {
     gathering_ = nullptr;
   }
 
+  bool in_a_hurry(base::Deadline deadline) const {
+    return deadline.remaining_ms(clock_) < config_.hurry_ms;
+  }
+
+  // Whose time has run low while they waited.
+  void send_off_the_hurried() {
+    for (Caller* caller : waiting_) {
+      if (in_a_hurry(caller->deadline)) caller->call(Turn::kAlone);
+    }
+    std::erase_if(waiting_, [](const Caller* caller) { return caller->turn == Turn::kAlone; });
+  }
+
+  void hand_over() {
+    running_ = !waiting_.empty();
+    if (running_) waiting_.front()->call(Turn::kLeads);
+  }
+
   void lead(Caller& me, std::unique_lock<std::mutex>& lock) {
     running_ = true;
     gather(me, lock);
+    send_off_the_hurried();
+    // It has no time to run for others.
+    if (me.turn == Turn::kAlone) return hand_over();
     ran_ms_ = clock_.steady_ms();
     const auto end = waiting_.begin() + std::min(waiting_.size(), config_.together_max);
     const std::vector<Caller*> together(waiting_.begin(), end);
@@ -132,8 +152,7 @@ class Combiner {
     absl::StatusOr<std::vector<Reply>> replies = run_(requests, deadline);
     BOOKSTORE_CHECK(!replies.ok() || replies->size() == requests.size());
     lock.lock();
-    running_ = !waiting_.empty();
-    if (running_) waiting_.front()->call(Turn::kLeads);
+    hand_over();
     const bool apart = together.size() > 1 && changed_nothing(replies.status());
     for (size_t i = 0; i < together.size(); ++i) {
       if (replies.ok()) together[i]->reply = static_cast<Reply>(std::move((*replies)[i]));

@@ -8,6 +8,7 @@
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
+#include "tests/fakes/base/fake_clock.h"
 
 namespace bookstore::postgres {
 namespace {
@@ -129,6 +130,27 @@ TEST_F(CombinerTest, WhoIsInAHurryGoesAlone) {
   open();
   EXPECT_TRUE(first.get().ok());
   EXPECT_EQ(*hurried.get(), 2);
+}
+
+TEST_F(CombinerTest, SoDoesWhoseTimeRanLowWhileHeWaited) {
+  base::FakeClock clock;
+  Numbers patient(clock, runner(), {.gather_ms = 0, .hurry_ms = 30'000});
+  std::vector<std::future<absl::StatusOr<int>>> calls;
+  const auto patience = base::Deadline::after(clock_, 30'000);
+  for (int number = 0; number < 5; ++number) {
+    const auto deadline = base::Deadline::after(clock, number % 2 == 1 ? 40'000 : 90'000);
+    calls.push_back(std::async(std::launch::async, [&patient, number, deadline] {
+      return patient.call(number, deadline);
+    }));
+    wait_for_runs(1);
+    while (patient.waiting() < calls.size() - 1 && !patience.passed(clock_))
+      std::this_thread::yield();
+  }
+  clock.advance(20'000);
+  open();
+  for (auto& call : calls) EXPECT_TRUE(call.get().ok());
+  EXPECT_THAT(runs_, ::testing::UnorderedElementsAre(ElementsAre(0), ElementsAre(1), ElementsAre(3),
+                                                     ElementsAre(2, 4)));
 }
 
 TEST_F(CombinerTest, AtABusyTimeTheyWaitForCompanyAndNotOnceThereIsEnough) {

@@ -34,7 +34,7 @@ template <class Request>
 class Admission {
  public:
   struct Turn {
-    std::optional<Request> runs;  // and then calls leave()
+    std::vector<Request> run;  // and each then calls leave()
     std::vector<Request> refused;
   };
 
@@ -82,12 +82,12 @@ class Admission {
       if (!full_since_ms_) full_since_ms_ = now_ms;
       return turn;
     }
-    if (!line_.empty()) {
-      turn.runs = std::move(line_.back().request);
+    while (!line_.empty() && running_ < limit()) {
+      turn.run.push_back(std::move(line_.back().request));
       line_.pop_back();
       ++running_;
     }
-    if (line_.empty() && running_ < limit()) full_since_ms_.reset();
+    if (running_ < limit()) full_since_ms_.reset();
     return turn;
   }
 

@@ -50,9 +50,10 @@ class SimulatedShop {
   }
   void take(const Admission<base::SteadyMs>::Turn& turn) {
     for (const base::SteadyMs came_ms : turn.refused) heard_.refused_ms.insert(now_ms_ - came_ms);
-    if (!turn.runs) return;
-    free_ms_ = std::max(free_ms_, now_ms_) + 2;
-    running_.push_back({*turn.runs, now_ms_, free_ms_ + bank_ms_});
+    for (const base::SteadyMs came_ms : turn.run) {
+      free_ms_ = std::max(free_ms_, now_ms_) + 2;
+      running_.push_back({came_ms, now_ms_, free_ms_ + bank_ms_});
+    }
   }
 
   base::DurationMs bank_ms_;
@@ -130,12 +131,13 @@ TEST(Admission, EachComesOutOnceAndNobodyIsLeftWaiting) {
       const auto turn = comes ? admission.arrive(step, now_ms)
                               : admission.leave(static_cast<int64_t>(random.below(100)), now_ms);
       for (const int refused : turn.refused) ASSERT_EQ(waiting.erase(refused), 1u);
-      if (turn.runs) {
-        ASSERT_EQ(waiting.erase(*turn.runs), 1u);
+      for (const int runs : turn.run) {
+        ASSERT_EQ(waiting.erase(runs), 1u);
         ++running;
       }
       ASSERT_LE(running + waiting.size(), 12u);
-      ASSERT_TRUE(running > 0 || waiting.empty());
+      ASSERT_TRUE(waiting.empty() || std::cmp_greater_equal(running, admission.limit()))
+          << "a place is free";
     }
   }
 }

@@ -88,12 +88,15 @@ std::optional<CircuitBreaker::Change> CircuitBreaker::report(const Permit& permi
   if (outcome == Outcome::kIgnored) return {};
   count_locked(outcome, slow, now_ms);
   silences_ = outcome == Outcome::kSilence ? silences_ + 1 : 0;
+  if (silences_ == 1) first_silence_ms_ = now_ms;
   if (state_ != State::kClosed || (outcome == Outcome::kSuccess && !slow)) return {};
   const Bucket recent = sum_locked(now_ms);
-  const bool tripped = silences_ >= config_.calls_min ||
-                       (recent.calls >= config_.calls_min &&
-                        (100 * int64_t{recent.failures} >= config_.failure_percent * recent.calls ||
-                         100 * int64_t{recent.slow} >= config_.slow_percent * recent.calls));
+  // Calls that were under way together tell of one pause, however many they are.
+  const bool hangs = silences_ >= config_.calls_min && permit.started_at_ms >= first_silence_ms_;
+  const bool tripped =
+      hangs || (recent.calls >= config_.calls_min &&
+                (100 * int64_t{recent.failures} >= config_.failure_percent * recent.calls ||
+                 100 * int64_t{recent.slow} >= config_.slow_percent * recent.calls));
   if (!tripped) return {};
   tripped_at_ms_ = now_ms;
   refused_ = 0;

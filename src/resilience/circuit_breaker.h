@@ -128,8 +128,9 @@ class CircuitBreaker {
   base::SteadyMs open_until_ms_ = 0;
   base::SteadyMs tripped_at_ms_ = 0;
   std::optional<base::SteadyMs> closed_at_ms_;
-  uint64_t refused_ = 0;  // since the trip
-  int64_t silences_ = 0;  // in a row
+  uint64_t refused_ = 0;                 // since the trip
+  int64_t silences_ = 0;                 // in a row
+  base::SteadyMs first_silence_ms_ = 0;  // when the first of them ended
   // Half-open only.
   std::array<Trial, kTrialsMax> trials_{};
   uint32_t last_trial_ = 0;

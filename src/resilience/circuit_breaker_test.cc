@@ -50,6 +50,17 @@ TEST_F(CircuitBreakerTest, WhoeverHangsIsNotAskedUntilItsGoodHourIsForgotten) {
   EXPECT_EQ(breaker_.state(), State::kOpen);
 }
 
+TEST_F(CircuitBreakerTest, OnePauseIsNoHangHoweverManyWereWaiting) {
+  for (int i = 0; i < 1'000; ++i) call(Outcome::kSuccess);
+  std::vector<CircuitBreaker::Permit> waiting;
+  for (int i = 0; i < 40; ++i) waiting.push_back(*breaker_.acquire(now_ms_, kLeaseMs));
+  now_ms_ += 300;
+  for (const auto& permit : waiting) breaker_.report(permit, Outcome::kSilence, now_ms_, random_);
+  EXPECT_EQ(breaker_.state(), State::kClosed);
+  call(Outcome::kSilence, 300);
+  EXPECT_EQ(breaker_.state(), State::kOpen) << "who asked afterwards had no answer either";
+}
+
 TEST_F(CircuitBreakerTest, PeopleSeeOneOutageFromItsTripToTheLastGoodTrial) {
   EXPECT_EQ(breaker_.view(now_ms_).since_ms, std::nullopt);
   trip();

@@ -71,6 +71,7 @@ class Checks {
       calls_[static_cast<size_t>(next.step)].reset();
       duties = plan_.on_finished(next.step, result_of(next));
     }
+    checked_.policy_name = policy_->name;
     checked_.result = *std::move(duties.result);
     return std::move(checked_);
   }

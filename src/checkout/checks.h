@@ -29,6 +29,7 @@ struct Checked {
   Facts facts;
   std::set<std::string> instances;  // of the checkers that were given the order
   std::string silence;              // why steps without an answer had none
+  std::string policy_name;          // of the failure policy that it went by
 };
 
 // Does what the plan says: eight calls at most, side by side where it lets them. The first refusal

@@ -74,7 +74,8 @@ Decided decide(const ToDecide& of, causality::Recorder& recorder) {
                                             : first_view(of, State::kAccepted, 3, outcome.clock));
   }
   if (!outcome.policies.empty() || !outcome.degraded.empty())
-    outcome.policy_reason = of.checked.silence;
+    outcome.policy_reason = of.checked.silence + (of.checked.silence.empty() ? "" : "; ") +
+                            "by the policy '" + of.checked.policy_name + "'";
   outcome.answer = {decided.answer.status, decided.answer.body};
   decided.answer = with_customer_token(std::move(decided.answer), of.customer_token);
   if (outcome.to != State::kSubmitting) return decided;

@@ -220,7 +220,7 @@ TEST_F(RunnerTest, WithoutFraudTheAmountDecides) {
       sql("SELECT policies FROM orders.orders WHERE state = 'in_review'")[0].texts("policies"),
       (std::vector<std::string>{"fraud_unavailable_in_review"}));
   EXPECT_EQ(sql("SELECT policy_reason FROM orders.orders")[0].text("policy_reason"),
-            "score: UNAVAILABLE: down")
+            "score: UNAVAILABLE: down; by the policy 'none'")
       << "and why";
   EXPECT_EQ(checkout(cart(20), "a-large-order-0001").body, large.body);
 }

@@ -161,6 +161,7 @@ std::vector<std::vector<terminal::Cell>> order_rows(const json::Value& order) {
   add("fraud reasons", text_of(at(order, "/operator/fraud/reasons")));
   add("policies", text_of(at(order, "/operator/policies")));
   add("degraded", text_of(at(order, "/degraded")));
+  add("because", text_of(at(order, "/operator/policy_reason")));
   add("decide until",
       state == "in_review" ? time_of(at(order, "/operator/review/decide_until")) : "");
   add("decided by", text_of(at(order, "/operator/review/decided_by")));

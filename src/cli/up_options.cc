@@ -88,7 +88,7 @@ void add_up_options(CLI::App& command, platform::PlatformOptions& options) {
   command
       .add_option("--failure-policy", options.failure_policy,
                   "deadlines, breakers, and what an order does without a service; read again when "
-                  "it changes (default: data/failure_policy.json)")
+                  "it changes (as before; data/failure_policy.json for a new platform)")
       ->envname("BOOKSTORE_FAILURE_POLICY")
       ->type_name("FILE");
   command.add_flag("--tls", options.tls,

@@ -17,6 +17,7 @@ struct Limits {
   // Integers beyond 2^53 become the nearest double instead of being refused: for files of others
   // that write "no limit" as 1e30.
   bool rounds_integers = false;
+  bool names_line = false;  // of an error, instead of its byte: for files that people edit
 };
 
 // Strict: one document and nothing after it, valid UTF-8, no duplicate key, no number that a

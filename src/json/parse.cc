@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <boost/json/basic_parser_impl.hpp>
 #include <boost/json/memory_resource.hpp>
 #include <boost/json/value_stack.hpp>
@@ -173,9 +174,13 @@ absl::StatusOr<Value> parse(std::string_view text, const Limits& limits) {
   const std::size_t read = parser.write_some(/*more=*/false, text.data(), text.size(), error);
   if (!error && read < text.size()) error = bj::error::extra_data;
   if (!error) return parser.handler().release();
+  const std::string place =
+      limits.names_line
+          ? absl::StrCat(" in line ", 1 + std::ranges::count(text.substr(0, read), '\n'))
+          : absl::StrCat(" at byte ", read);
   const std::string_view own = parser.handler().what();
   return absl::InvalidArgumentError(
-      absl::StrCat(own.empty() ? error.message() : std::string(own), " at byte ", read));
+      absl::StrCat(own.empty() ? error.message() : std::string(own), place));
 }
 
 }  // namespace bookstore::json

@@ -7,6 +7,7 @@
 #include "base/check.h"
 #include "base/status.h"
 #include "json/json.h"
+#include "platform/layout.h"
 #include "platform/ports.h"
 
 namespace bookstore::platform {
@@ -71,6 +72,11 @@ std::string Endpoints::metrics_address(const std::string& service) const {
   return kHost + std::to_string(port->second + kMetricsPortOffset);
 }
 
+std::string Endpoints::failure_policy_file() const {
+  return failure_policy.empty() ? (project_root() / "data" / "failure_policy.json").string()
+                                : failure_policy;
+}
+
 uint16_t Endpoints::http_port_of(int instance) const {
   BOOKSTORE_CHECK(1 <= instance && instance <= orchestrators, "orchestrator ", instance);
   return static_cast<uint16_t>(http_port + instance - 1);
@@ -100,6 +106,7 @@ absl::Status write_endpoints(const std::filesystem::path& path, const Endpoints&
                         {"precision", endpoints.precision},
                         {"services", services}};
   if (!endpoints.certificates.empty()) document["certificates"] = endpoints.certificates;
+  if (!endpoints.failure_policy.empty()) document["failure_policy"] = endpoints.failure_policy;
   return write_file(path, json::write(document) + "\n", 0600);
 }
 
@@ -112,7 +119,8 @@ absl::StatusOr<Endpoints> read_endpoints(const std::filesystem::path& path) {
                       .database = text_of(object.if_contains("database")),
                       .key_file = text_of(object.if_contains("key_file")),
                       .admin_token_file = text_of(object.if_contains("admin_token_file")),
-                      .certificates = text_of(object.if_contains("certificates"))};
+                      .certificates = text_of(object.if_contains("certificates")),
+                      .failure_policy = text_of(object.if_contains("failure_policy"))};
   // A platform of an earlier version did not write it.
   if (std::string precision = text_of(object.if_contains("precision")); !precision.empty())
     endpoints.precision = std::move(precision);

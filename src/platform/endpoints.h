@@ -19,6 +19,7 @@ struct Endpoints {
   std::string key_file;
   std::string admin_token_file;          // for operators: bookstorectl finds it here
   std::string certificates;              // their folder; empty: the processes speak plaintext
+  std::string failure_policy;            // the operator's own file; empty: the project's
   std::string precision = "fp32";        // of the model that suggestions run: imports do as it does
   std::map<std::string, uint16_t> grpc;  // service → port; its metrics port is 1000 above
 
@@ -31,6 +32,7 @@ struct Endpoints {
   // "127.0.0.1:7101"; CHECKs that the service is known.
   std::string grpc_address(const std::string& service) const;
   std::string metrics_address(const std::string& service) const;
+  std::string failure_policy_file() const;
   // Of an orchestrator, from 1.
   uint16_t http_port_of(int instance) const;
   std::string http_address(int instance) const;

@@ -74,7 +74,7 @@ Platform::~Platform() {
 
 absl::Status Platform::start() {
   // Before there is a folder that a refused start would leave behind.
-  BOOKSTORE_RETURN_IF_ERROR(resilience::read_failure_policy(options_.failure_policy).status());
+  BOOKSTORE_RETURN_IF_ERROR(choose_policy());
   if (!std::filesystem::exists(state_.path())) BOOKSTORE_RETURN_IF_ERROR(check_http_ports());
   BOOKSTORE_RETURN_IF_ERROR(claim_state());
   BOOKSTORE_RETURN_IF_ERROR(choose_endpoints());
@@ -84,6 +84,29 @@ absl::Status Platform::start() {
   BOOKSTORE_RETURN_IF_ERROR(load_catalogue());
   BOOKSTORE_RETURN_IF_ERROR(start_services());
   return wait_for_vectors();
+}
+
+// Who chose a stricter one must not sell by ours after a power cut.
+absl::Status Platform::choose_policy() {
+  if (!options_.failure_policy.empty()) {
+    endpoints_.failure_policy = std::filesystem::absolute(options_.failure_policy).string();
+  } else if (const auto last = read_endpoints(state_.endpoints()); last.ok()) {
+    endpoints_.failure_policy = last->failure_policy;
+  }
+  const auto policy = resilience::read_failure_policy(endpoints_.failure_policy_file());
+  if (policy.ok()) return absl::OkStatus();
+  return absl::InvalidArgumentError(base::str(policy.status().message()) +
+                                    "; mend it, or name another with --failure-policy FILE");
+}
+
+void Platform::tell_what_is_left_out(const Endpoints& last) {
+  std::string options;
+  if (!last.certificates.empty() && !options_.tls) options += " --tls";
+  if (last.checkers() > options_.checkers)
+    options += " --checkers " + std::to_string(last.checkers());
+  if (last.orchestrators > options_.orchestrators)
+    options += " --orchestrators " + std::to_string(last.orchestrators);
+  if (!options.empty()) console_.line("the last run had" + options + "; this one has not");
 }
 
 absl::Status Platform::claim_state() {
@@ -140,6 +163,7 @@ absl::Status Platform::choose_endpoints() {
   const std::map<std::string, uint16_t> defaults = default_ports(
       {.executors = std::max(before, wanted_executors_), .checkers = options_.checkers});
   if (last.ok()) {
+    tell_what_is_left_out(*last);
     BOOKSTORE_RETURN_IF_ERROR(choose_ports_again(last->grpc, defaults, promised));
   } else if (options_.default_state) {
     BOOKSTORE_ASSIGN_OR_RETURN(endpoints_.grpc, choose_ports(defaults, random_, promised));
@@ -295,10 +319,9 @@ void Platform::add_policy_options(const ServiceName& service,
                                   std::vector<std::string>& argv) const {
   if (service.binary != "orchestrator" && service.binary != "order_executor")
     return;  // calls nobody
-  argv.insert(
-      argv.end(),
-      {"--failure-policy", std::filesystem::absolute(options_.failure_policy).string(),
-       "--failure-policy-copy", (state_.path() / (service.name + ".last-policy")).string()});
+  argv.insert(argv.end(),
+              {"--failure-policy", endpoints_.failure_policy_file(), "--failure-policy-copy",
+               (state_.path() / (service.name + ".last-policy")).string()});
 }
 
 void Platform::add_door_options(std::vector<std::string>& argv) const {

@@ -42,7 +42,7 @@ struct PlatformOptions {
   bool tls = false;  // between the processes, with certificates of the state folder
   std::vector<std::string> allowed_origins = {"*"};
   std::vector<std::string> trusted_proxies;  // beside this machine's own
-  std::filesystem::path failure_policy = project_root() / "data" / "failure_policy.json";
+  std::filesystem::path failure_policy;      // empty: as in the last run
   pid_t owner = 0;    // the platform stops when this process ends; 0: nobody's
   bool play = false;  // its operators may break it
   // With `play`: opens a door to the playground before the orchestrators start, and says what they
@@ -67,6 +67,8 @@ class Platform {
   void stop();
 
  private:
+  absl::Status choose_policy();
+  void tell_what_is_left_out(const Endpoints& last);
   absl::Status claim_state();
   absl::Status check_http_ports() const;
   absl::Status choose_endpoints();

@@ -7,25 +7,16 @@
 
 namespace bookstore::process {
 
-// Tells when one of some files was written or replaced (inotify on their folders, so that a file
-// that is replaced is seen as well). Owns its thread.
+// Tells within half a second when one of some small files says something else, is gone or is back.
+// It reads them again and again: the kernel's notifications miss what changes behind a symbolic
+// link (a Kubernetes ConfigMap) or at another machine. Owns its thread.
 class FileWatch {
  public:
   // `changed` runs on the watch's thread, once for several writes in a row. Empty paths are none.
   FileWatch(std::vector<std::filesystem::path> files, std::function<void()> changed);
-  ~FileWatch();
-  FileWatch(const FileWatch&) = delete;
-  FileWatch& operator=(const FileWatch&) = delete;
 
  private:
-  void run();
-  bool names_one_of_ours(const char* events, size_t size) const;
-
-  std::vector<std::filesystem::path> files_;
-  const std::function<void()> changed_;
-  int inotify_ = -1;
-  int stop_ = -1;  // an eventfd
-  std::thread thread_;
+  std::jthread thread_;
 };
 
 }  // namespace bookstore::process

@@ -1,5 +1,6 @@
 #include "process/policy_options.h"
 
+#include <cstdio>
 #include <fstream>
 #include <utility>
 
@@ -16,6 +17,17 @@ void complain(const absl::Status& status) {
   in_force.refuse(why);
   telemetry::log(telemetry::Level::kError, "failure_policy_refused",
                  {{"reason", why}, {"stays", in_force.now()->name}});
+}
+
+// In one step. Where that fails there is no copy: an older one might be laxer.
+void keep_copy(const resilience::FailurePolicy& policy, const std::string& copy) {
+  const std::string fresh = copy + ".new";
+  std::ofstream file(fresh);
+  file << json::write(resilience::to_json(policy));
+  file.close();
+  if (file && std::rename(fresh.c_str(), copy.c_str()) == 0) return;
+  std::remove(copy.c_str());
+  telemetry::log(telemetry::Level::kWarning, "failure_policy_not_copied", {{"file", copy}});
 }
 
 }  // namespace
@@ -36,6 +48,8 @@ absl::Status PolicyOptions::settle() {
     in_force.use(resilience::built_in_failure_policy());
     return absl::OkStatus();
   }
+  // First, or a change right after the reading would be missed.
+  watch_.emplace(std::vector<std::filesystem::path>{file_}, [this] { read_again(); });
   if (auto policy = resilience::read_failure_policy(file_); policy.ok()) {
     take(*std::move(policy));
   } else {
@@ -44,7 +58,6 @@ absl::Status PolicyOptions::settle() {
     in_force.use(*std::move(last_good));
     complain(policy.status());
   }
-  watch_.emplace(std::vector<std::filesystem::path>{file_}, [this] { read_again(); });
   return absl::OkStatus();
 }
 
@@ -56,8 +69,7 @@ void PolicyOptions::read_again() {
 }
 
 void PolicyOptions::take(resilience::FailurePolicy policy) {
-  // One that is cut short, by a death or a full disk, is no JSON and counts as none.
-  if (!copy_.empty()) std::ofstream(copy_) << json::write(resilience::to_json(policy));
+  if (!copy_.empty()) keep_copy(policy, copy_);
   resilience::PolicyInForce::of_process().use(std::move(policy));
 }
 

@@ -94,5 +94,16 @@ TEST_F(PolicyOptionsTest, WhoDiesWhileTheFileIsSpoiledComesBackWithTheLastGoodPo
   EXPECT_THAT(in_force_.complaint(), HasSubstr("small_minor"));
 }
 
+TEST_F(PolicyOptionsTest, AChangeBehindALinkIsSeenAndSoIsALoss) {
+  const auto real = folder_ / "real.json";
+  std::filesystem::create_symlink(real, file_);
+  write("first", 1'000);
+  ASSERT_EQ(start(), "");
+  write("second", 2'000);
+  EXPECT_TRUE(comes_true([this] { return in_force_.now()->name == "second"; }));
+  std::filesystem::remove(real);
+  EXPECT_TRUE(comes_true([this] { return in_force_.complaint().ends_with("cannot be read"); }));
+}
+
 }  // namespace
 }  // namespace bookstore::process

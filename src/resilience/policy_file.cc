@@ -21,6 +21,9 @@ using Mode = CircuitBreaker::Mode;
 
 constexpr size_t kFileBytesMax = 64 * 1024;
 constexpr size_t kNameBytesMax = 48;
+// Four calls stand one behind the other at most, and a checkout of 2 s has 1.3 s for them. With
+// more kept for each, the first would never begin.
+constexpr base::DurationMs kCheckoutLeastMaxMs = 250;
 
 template <class T>
 struct Number {
@@ -169,6 +172,10 @@ absl::Status read_call(const Place& place, Fields fields, CallPolicy& call, Fail
     BOOKSTORE_RETURN_IF_ERROR(fields.number(number, call, /*required=*/true));
   if (call.least_ms > call.deadline_ms)
     return wrong(fields.at("least_ms"), "must not be above deadline_ms");
+  if (place.work == Work::kCheckout && call.least_ms > kCheckoutLeastMaxMs) {
+    return wrong(fields.at("least_ms"), absl::StrCat("must not be above ", kCheckoutLeastMaxMs,
+                                                     ": all calls of a checkout share its 2 s"));
+  }
   BOOKSTORE_RETURN_IF_ERROR(fields.number(kHedge, call, /*required=*/false));
   if (call.hedge_after_ms > 0 && !place.may_hedge())
     return wrong(fields.at(kHedge.name), "only suggestions for checkout and browse may be hedged");
@@ -230,7 +237,7 @@ json::Object breaker_json(const Breaker& breaker) {
 
 absl::StatusOr<FailurePolicy> parse_failure_policy(std::string_view text) {
   BOOKSTORE_ASSIGN_OR_RETURN(const json::Value document,
-                             json::parse(text, {.bytes_max = kFileBytesMax}));
+                             json::parse(text, {.bytes_max = kFileBytesMax, .names_line = true}));
   BOOKSTORE_ASSIGN_OR_RETURN(Fields fields, Fields::of(&document, ""));
   FailurePolicy policy;
   const json::Value* name = fields.take("name");
@@ -249,7 +256,9 @@ absl::StatusOr<FailurePolicy> parse_failure_policy(std::string_view text) {
 
 absl::StatusOr<FailurePolicy> read_failure_policy(const std::filesystem::path& file) {
   std::ifstream stream(file, std::ios::binary);
-  if (!stream) return absl::InvalidArgumentError(absl::StrCat(file.string(), ": cannot be read"));
+  std::error_code unknown;
+  if (!stream || std::filesystem::is_directory(file, unknown))
+    return absl::InvalidArgumentError(absl::StrCat(file.string(), ": cannot be read"));
   const std::string text{std::istreambuf_iterator<char>(stream), std::istreambuf_iterator<char>()};
   auto policy = parse_failure_policy(text);
   if (policy.ok()) return policy;

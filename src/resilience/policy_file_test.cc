@@ -73,6 +73,11 @@ TEST(PolicyFile, ABadFileIsOneSentenceWithThePlace) {
   EXPECT_EQ(complaint(with("/breaker/mode", "off")),
             "/breaker/mode: must be automatic or forced_open or observing");
   EXPECT_FALSE(parse_failure_policy("{").ok());
+  EXPECT_EQ(complaint("{\n\"name\": \"x\"\n\"calls\": {}}"), "syntax error in line 3");
+  EXPECT_EQ(complaint(with("/calls/payment/checkout/least_ms", 300)),
+            "/calls/payment/checkout/least_ms: must not be above 250: all calls of a checkout "
+            "share its 2 s");
+  EXPECT_EQ(base::str(read_failure_policy("/").status().message()), "/: cannot be read");
   EXPECT_EQ(base::str(read_failure_policy("/nowhere/policy.json").status().message()),
             "/nowhere/policy.json: cannot be read");
 }

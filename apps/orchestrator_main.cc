@@ -34,6 +34,7 @@ int main(int argc, char** argv) {
   backends.export_metrics(process.metrics());
   postgres::HealthProbe probe(backends.pool);
   process.readiness().ask("postgresql", [&probe] { return probe.reason(); });
+  process.readiness().remark("checkouts", [&backends] { return backends.runner.complaint(); });
   orchestrator::Dependencies checks(options.dependencies(backends.shop), process.readiness(),
                                     process.clock());
   const covers::Fetcher covers(backends.pool, process.clock(), {.may_ask = covers::is_public});

@@ -53,3 +53,10 @@ groups:
         annotations:
           summary: "{{ $value }} orders cannot go on without a decision."
           todo: The console's page Orders says what each button will do.
+      - alert: FailurePolicyIsSpoiled
+        expr: max(bookstore_failure_policy_refused) > 0
+        for: 10m
+        labels: {severity: ticket}
+        annotations:
+          summary: The failure policy's file is no good. The last good one is in force, but `up` would not start.
+          todo: "`./bookstore status` names the file and the place."

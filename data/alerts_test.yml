@@ -27,6 +27,7 @@ tests:
       - {series: 'bookstore_executor_paused{participant="payment"}', values: '1x60'}
       - {series: 'bookstore_executor_states_differing', values: '1x60'}
       - {series: 'bookstore_executor_orders{state="needs_attention"}', values: '2x60'}
+      - {series: 'bookstore_failure_policy_refused', values: '1x60'}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 14m
@@ -38,3 +39,4 @@ tests:
           - {labels: '{alertname="ExecutorsDisagree"}', value: 1}
           - {labels: '{alertname="ProcessIsGone"}', value: 1}
           - {labels: '{alertname="OrdersNeedAPerson"}', value: 1}
+          - {labels: '{alertname="FailurePolicyIsSpoiled"}', value: 1}

@@ -432,7 +432,22 @@ suite_readme() {
   tally "README: ./bookstore audit" "$ROOT/bookstore" audit --state "$state"
   tally "README: ./bookstore status" "$ROOT/bookstore" status --state "$state"
   tally "README: ./bookstore down" "$ROOT/bookstore" down --state "$state"
+  tally "README: a failure policy is remembered and followed" readme_policy "$state" "$port"
+  "$ROOT/bookstore" down --state "$state" || true
   rm -rf -- "$state"
+}
+
+# Named at one start, it is still watched after the next: a slip in it is told, and the shop sells on.
+readme_policy() {
+  local up=("$ROOT/bookstore" up --detach --state "$1" --http "$2") deadline
+  cp -- "$ROOT/data/failure_policy.json" "$1/mine.json"
+  "${up[@]}" --failure-policy "$1/mine.json" && "$ROOT/bookstore" down --state "$1" && "${up[@]}" || return
+  echo '{' >"$1/mine.json"
+  deadline=$((SECONDS + 30))
+  until [[ $("$ROOT/bookstore" status --state "$1") == *'orchestrator is degraded: '*mine.json* ]]; do
+    ((SECONDS < deadline)) || return
+  done
+  readme_order "$2"
 }
 
 # The README's curl, with another port; then the order it made, waited for as the README says.

@@ -73,9 +73,9 @@ Decided decide(const ToDecide& of, causality::Recorder& recorder) {
     decided.answer = order_answer(in_review ? first_view(of, State::kInReview, 2, outcome.clock)
                                             : first_view(of, State::kAccepted, 3, outcome.clock));
   }
-  if (!outcome.policies.empty() || !outcome.degraded.empty())
-    outcome.policy_reason = of.checked.silence + (of.checked.silence.empty() ? "" : "; ") +
-                            "by the policy '" + of.checked.policy_name + "'";
+  const bool did_without = !outcome.policies.empty() || !outcome.degraded.empty();
+  if (did_without && !of.checked.silence.empty())
+    outcome.policy_reason = of.checked.silence + "; by the policy '" + of.checked.policy_name + "'";
   outcome.answer = {decided.answer.status, decided.answer.body};
   decided.answer = with_customer_token(std::move(decided.answer), of.customer_token);
   if (outcome.to != State::kSubmitting) return decided;

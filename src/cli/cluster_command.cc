@@ -93,8 +93,9 @@ class Group {
   GroupReport look_around() {
     GroupReport report = look();
     if (!platform_) return report;
-    for (std::string& sentence : turned_away(*platform_, clock_))
-      report.why.push_back(std::move(sentence));
+    // First: a database that is away is also why inventory and payment do not answer.
+    const std::vector<std::string> sentences = turned_away(*platform_, clock_);
+    report.why.insert(report.why.begin(), sentences.begin(), sentences.end());
     return report;
   }
   // One process alone, whether it belongs to the group or not.

@@ -7,6 +7,7 @@
 
 #include "base/status.h"
 #include "cli/commands.h"
+#include "platform/endpoints.h"
 
 namespace bookstore::cli {
 namespace {
@@ -75,6 +76,12 @@ int follow(const std::filesystem::path& path, off_t offset) {
 int logs(const LogsOptions& options) {
   const platform::StateDir state(options.state);
   const std::string name = options.service.empty() ? "platform" : options.service;
+  // A log of that name would be of an earlier run.
+  if (const auto now = platform::running_endpoints(state);
+      now.ok() &&
+      (now->grpc.contains(name + "-1") || (name == "orchestrator" && now->orchestrators > 1)))
+    return terminal::fail("there are several of '" + name + "': say " + name + "-1, " + name +
+                          "-2 …");
   const std::filesystem::path path = state.logs() / (name + ".log");
   const auto text = platform::read_file(path);
   if (!text.ok())

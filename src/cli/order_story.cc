@@ -189,6 +189,7 @@ std::vector<StoryLine> tell_story(const std::vector<ClockEvent>& events,
 std::vector<std::string> who_was_away(std::vector<LogLine> lines) {
   sort_by_time(lines);
   std::map<std::string, std::pair<std::string, std::string>> away;  // from when, until when
+  std::map<std::string, bool> back;                                 // by the last line
   for (const LogLine& line : lines) {
     std::string who = line.field("peer") + line.field("participant");
     if (line.event == kSupervisorNote) who = line.service;
@@ -197,12 +198,14 @@ std::vector<std::string> who_was_away(std::vector<LogLine> lines) {
     auto& [from, until] = away.try_emplace(who, line.time, line.time).first->second;
     from = std::min(from, line.time);
     until = std::max(until, line.time);
+    back[who] = !line.warning();
   }
   std::vector<std::string> sentences;
   for (const auto& [who, times] : away) {
     const std::string from = times.first.substr(11, 8);
     const std::string until = times.second.substr(11, 8);
-    sentences.push_back(who + (from == until ? ", at " + from : ", from " + from + " to " + until));
+    const char* const to = back[who] ? " to " : " to at least ";
+    sentences.push_back(who + (from == until ? ", at " + from : ", from " + from + to + until));
   }
   return sentences;
 }

@@ -162,5 +162,11 @@ TEST(OrderStory, AHostOfAClockIsCalledAsItsProcessIs) {
   EXPECT_EQ(service_of("fraud-1#1"), "fraud-1");
 }
 
+TEST(OrderStory, WhoIsNotKnownToBeBackMayStillBeAway) {
+  const char* const failed = "level=warning event=call_failed peer=inventory";
+  EXPECT_THAT(who_was_away({at_second(1, "executor", failed), at_second(6, "executor", failed)}),
+              ElementsAre("inventory, from 03:00:01 to at least 03:00:06"));
+}
+
 }  // namespace
 }  // namespace bookstore::cli

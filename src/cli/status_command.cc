@@ -18,7 +18,8 @@ constexpr base::DurationMs kProbeMs = 1'000;
 struct Row {
   platform::ServiceView view;
   bool ready = false;
-  std::string why_not;  // when it runs and is not ready
+  std::string why_not;   // when it runs and is not ready
+  std::string degraded;  // what it lacks, though it is ready
   uint64_t memory_bytes = 0;
   std::string address;
 };
@@ -39,13 +40,15 @@ std::string failed_checks(const std::string& body) {
   return failed;
 }
 
-// Empty: it is ready.
-std::string why_not_ready(uint16_t port, const base::Clock& clock) {
+void ask_readiness(uint16_t port, const base::Clock& clock, Row& row) {
   http::Client client("127.0.0.1", port, clock);
   const auto response =
       client.request("GET", "/readyz", {}, "", base::Deadline::after(clock, kProbeMs));
-  if (!response.ok()) return "/readyz: " + base::str(response.status().message());
-  return response->status == 200 ? "" : failed_checks(response->body);
+  if (!response.ok()) {
+    row.why_not = "/readyz: " + base::str(response.status().message());
+  } else {
+    (response->status == 200 ? row.degraded : row.why_not) = failed_checks(response->body);
+  }
 }
 
 // A server that runs may still recover, or hang.
@@ -74,8 +77,11 @@ Row look_at(const platform::ServiceView& view, const platform::Endpoints& endpoi
                 : service->port == 0 ? endpoints.http_url(service->instance)
                                      : endpoints.grpc_address(view.name);
   if (view.state != platform::ServiceState::kRunning) return row;
-  row.why_not = database ? why_no_database(endpoints.database, clock)
-                         : why_not_ready(platform::readiness_port(*service, endpoints), clock);
+  if (database) {
+    row.why_not = why_no_database(endpoints.database, clock);
+  } else {
+    ask_readiness(platform::readiness_port(*service, endpoints), clock, row);
+  }
   row.ready = row.why_not.empty();
   return row;
 }
@@ -85,6 +91,7 @@ json::Object to_json(const Row& row) {
           {"state", platform::name_of(row.view.state)},
           {"ready", row.ready},
           {"why_not_ready", row.why_not},
+          {"degraded", row.degraded},
           {"pid", row.view.pid},
           {"restarts", row.view.ends},
           {"last_exit", row.view.last_exit},
@@ -159,9 +166,11 @@ int status(const std::filesystem::path& path, bool as_json) {
   console.table({"service", "state", "pid", "since", "restarts", "memory", "address"}, cells);
   for (const Row& row : rows) {
     if (!row.why_not.empty()) console.line(row.view.name + " is not ready: " + row.why_not);
+    if (!row.degraded.empty()) console.line(row.view.name + " is degraded: " + row.degraded);
     if (row.view.ends > 0)
-      console.line(row.view.name + " ended last by itself: " + row.view.last_exit);
+      console.line(row.view.name + " last ended unasked: " + row.view.last_exit);
   }
+  console.line("failure policy: " + endpoints->failure_policy_file());
   console.line(who_may_come(*platform));
   console.line("operators' console: " + endpoints->http_url() + "/console, with the token in " +
                endpoints->admin_token_file);

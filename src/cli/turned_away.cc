@@ -11,13 +11,10 @@ namespace {
 
 constexpr base::DurationMs kReadyzMs = 1'000;
 
-bool says_no(const json::Value& check) {
+bool denies(const json::Value& check, const char* name) {
   const json::Object* const fields = check.if_object();
-  const auto is = [&](const char* name, bool wanted) {
-    const json::Value* const value = fields == nullptr ? nullptr : fields->if_contains(name);
-    return value != nullptr && value->is_bool() && value->get_bool() == wanted;
-  };
-  return is("required", true) && is("ready", false);
+  const json::Value* const value = fields == nullptr ? nullptr : fields->if_contains(name);
+  return value != nullptr && value->is_bool() && !value->get_bool();
 }
 
 }  // namespace
@@ -28,9 +25,10 @@ std::vector<std::string> turned_away(const std::string& orchestrator, const json
   const json::Value* const checks = report == nullptr ? nullptr : report->if_contains("checks");
   if (checks == nullptr || !checks->is_array()) return {orchestrator + " does not say how it is"};
   for (const json::Value& check : checks->get_array()) {
-    if (!says_no(check)) continue;
-    sentences.push_back(absl::StrCat(orchestrator, " takes no orders: ", text_at(check, "/name"),
-                                     ": ", text_at(check, "/reason")));
+    if (!denies(check, "ready")) continue;
+    const char* const how = denies(check, "required") ? " is degraded: " : " takes no orders: ";
+    sentences.push_back(
+        absl::StrCat(orchestrator, how, text_at(check, "/name"), ": ", text_at(check, "/reason")));
   }
   return sentences;
 }

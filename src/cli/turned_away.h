@@ -9,8 +9,9 @@
 
 namespace bookstore::cli {
 
-// Why the orchestrators of a platform turn orders away now, one sentence for each reason, by what
-// their /readyz says. Empty: they take them. The executors may be as well as can be meanwhile.
+// Why the orchestrators of a platform turn orders away now, or what they take them without, one
+// sentence for each reason, by what their /readyz says. Empty: they lack nothing. The executors may
+// be as well as can be meanwhile.
 std::vector<std::string> turned_away(const platform::Endpoints& endpoints,
                                      const base::Clock& clock);
 

@@ -11,7 +11,7 @@ namespace {
 using ::testing::ElementsAre;
 using ::testing::IsEmpty;
 
-TEST(TurnedAway, OnlyWhatOrdersCannotDoWithoutIsAReason) {
+TEST(TurnedAway, WhatOrdersCannotDoWithoutIsToldApartFromWhatTheyCan) {
   const auto readyz = json::parse(R"({"ready": false, "checks": [
       {"name": "process", "ready": true, "required": true},
       {"name": "executor", "ready": false, "required": true, "reason": "no order is sent there"},
@@ -19,7 +19,8 @@ TEST(TurnedAway, OnlyWhatOrdersCannotDoWithoutIsAReason) {
   ASSERT_TRUE(readyz.ok()) << readyz.status();
   EXPECT_THAT(turned_away("orchestrator 127.0.0.1:8080", *readyz),
               ElementsAre("orchestrator 127.0.0.1:8080 takes no orders: executor: no order is "
-                          "sent there"));
+                          "sent there",
+                          "orchestrator 127.0.0.1:8080 is degraded: fraud: it cannot be reached"));
 }
 
 TEST(TurnedAway, WhoIsReadyHasNoReasonAndWhoTalksNonsenseIsNotReady) {

@@ -82,8 +82,9 @@ Row row_of(const executor::StatusReply& status, const std::string& address,
 void explain_pause(GroupReport& report, std::string_view participant) {
   report.why.push_back(absl::StrCat(
       base::absl_view(participant),
-      " does not answer: accepted orders wait until it does. ./bookstore status shows its process; "
-      "if that runs and hangs, end it with kill -9, and it is started again"));
+      " does not answer: accepted orders wait until it does. ./bookstore status shows whether it "
+      "lacks the database, or hangs (then kill -9 has it started again); if it is ready, look for "
+      "forced_open in the failure policy"));
 }
 
 void explain(GroupReport& report, size_t voters, size_t answering,

@@ -60,7 +60,9 @@ Dependencies::Dependencies(std::vector<Service> services, process::Readiness& re
     }
     services_.push_back(probed);
     readiness.ask(
-        service.name, [probed] { return probed->current(); }, service.required);
+        service.name, [probed] { return probed->current(); },
+        service.required_now ? service.required_now
+                             : [always = service.required] { return always; });
     probed->show_each = service.show_each && service.addresses.size() > 1;
     for (size_t i = 0; probed->show_each && i < service.addresses.size(); ++i) {
       readiness.ask(
@@ -88,8 +90,9 @@ std::string spared_reason(const rpc::BreakerReport& breaker) {
   const std::string mode = absl::StrCat("POST /admin/v1/breakers/", breaker.peer, "/",
                                         base::absl_view(resilience::to_text(breaker.work)));
   if (breaker.now.state == State::kForcedOpen)
-    return absl::StrCat("no order is sent there: an operator has forced the breaker open, ", mode,
-                        "/automatic ends that");
+    return absl::StrCat(
+        "no order is sent there: an operator has forced the breaker open, ", mode,
+        "/automatic ends that, unless it is the `mode` in the failure policy's file");
   if (breaker.now.state != State::kOpen || breaker.now.trial_in_ms == 0) return "";
   return absl::StrCat("no order is sent there for another ", breaker.now.trial_in_ms,
                       " ms: too many calls failed or were slow");

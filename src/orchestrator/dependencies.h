@@ -30,6 +30,8 @@ class Dependencies {
     std::function<std::string(base::Deadline)> reason = nullptr;
     // Of several addresses each is shown, too: "fraud-1", "fraud-2". Nothing needs a single one.
     bool show_each = false;
+    // Where the failure policy says whether it is required. May be null.
+    std::function<bool()> required_now = nullptr;
   };
   static constexpr base::DurationMs kIntervalMs = 1'000;
   static constexpr base::DurationMs kTimeoutMs = 300;

@@ -122,5 +122,20 @@ TEST(Dependencies, ABreakerWhoseTrialIsDueIsNoReason) {
   EXPECT_EQ(spared_reason(breaker), "");
 }
 
+TEST(Dependencies, FraudDetectionIsRequiredWhereThePolicySellsNothingWithoutIt) {
+  const base::SystemClock clock;
+  Platform platform(kNoDatabase, clock);
+  Options options = Platform::options(platform.services, kNoDatabase, "");
+  options.fraud = {"127.0.0.1:1"};
+  resilience::PolicyInForce& policies = *platform.backends.shop.policies;
+  const auto before = policies.now();
+  process::Readiness readiness;
+  const Dependencies dependencies(options.dependencies(platform.backends.shop), readiness, clock);
+  EXPECT_TRUE(eventually(clock, [&] { return readiness.report().ready; }));
+  policies.use({.without_fraud = resilience::WithoutFraud::kRefuse});
+  EXPECT_FALSE(readiness.report().ready);
+  policies.use(*before);
+}
+
 }  // namespace
 }  // namespace bookstore::orchestrator

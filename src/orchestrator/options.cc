@@ -82,7 +82,10 @@ std::vector<Dependencies::Service> Options::dependencies(const Shop& shop) const
       {"payment", payment, true, nullptr, /*show_each=*/true},
       {"executor", executor, true,
        [&shop](auto deadline) { return executor_reason(shop.executor, shop.leaders, deadline); }},
-      {"fraud", fraud, false, nullptr, /*show_each=*/true},
+      {"fraud", fraud, false, nullptr, /*show_each=*/true,
+       [&shop] {
+         return shop.policies->now()->without_fraud == resilience::WithoutFraud::kRefuse;
+       }},
       {"suggestions", suggestions, false, nullptr, /*show_each=*/true}};
   for (const rpc::Client* client : shop.services) {
     for (Dependencies::Service& service : services) {

@@ -50,7 +50,7 @@ json::Array services_json(const process::Readiness::Report& report,
     services.push_back(json::Object{{"name", name}, {"problem", problem}, {"needed", needed}});
   };
   for (const process::Readiness::Check& check : report.checks) {
-    if (check.name != "executor" && check.name != "process") {
+    if (!check.remark && check.name != "executor" && check.name != "process") {
       add(check.name, check.reason, check.required);
     }
   }

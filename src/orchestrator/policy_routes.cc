@@ -31,7 +31,7 @@ std::optional<FailurePolicy::Target> target_of(const http::Request& request,
                                                const PolicyInForce& policies) {
   const std::string target = request.path_param("target");
   const std::string work = request.path_param("work");
-  for (const auto& [known, policy] : policies.now()->calls) {
+  for (const auto policy = policies.now(); const auto& [known, call] : policy->calls) {
     if (known.first == target && resilience::to_text(known.second) == work &&
         known.second != Work::kExecution) {
       return known;
@@ -40,11 +40,21 @@ std::optional<FailurePolicy::Target> target_of(const http::Request& request,
   return std::nullopt;
 }
 
+std::string breaker_choices(const PolicyInForce& policies) {
+  std::string text =
+      "The modes are forced_open, observing and automatic, each for all instances of: ";
+  for (const auto policy = policies.now(); const auto& [target, call] : policy->calls) {
+    if (target.second == Work::kExecution) continue;
+    text += target.first + "/" + std::string(resilience::to_text(target.second)) + ", ";
+  }
+  return text + "and no other. Those of execution take their mode from the failure policy's file.";
+}
+
 void set_breaker(http::Exchange& exchange, PolicyInForce& policies) {
   const http::Request& request = exchange.request();
   const auto target = target_of(request, policies);
   const auto mode = resilience::mode_from_text(request.path_param("mode"));
-  if (!target || !mode) return refuse(exchange, "no_such_breaker");
+  if (!target || !mode) return refuse(exchange, "no_such_breaker", breaker_choices(policies));
   const auto said = read_said(exchange);
   if (!said) return;
   if (*mode == PolicyInForce::Mode::kAutomatic) {

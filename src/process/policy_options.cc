@@ -61,6 +61,16 @@ absl::Status PolicyOptions::settle() {
   return absl::OkStatus();
 }
 
+void PolicyOptions::report_to(Readiness& readiness, telemetry::Registry& metrics) {
+  const auto& in_force = resilience::PolicyInForce::of_process();
+  readiness.remark("failure policy", [&in_force] {
+    const std::string why = in_force.complaint();
+    return why.empty() ? why : why + "; the last good one stays until the next 'up'";
+  });
+  metrics.export_level("bookstore_failure_policy_refused", "1 while the policy's file is no good.",
+                       {}, [&in_force] { return in_force.complaint().empty() ? 0.0 : 1.0; });
+}
+
 void PolicyOptions::read_again() {
   auto policy = resilience::read_failure_policy(file_);
   if (!policy.ok()) return complain(policy.status());

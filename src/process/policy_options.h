@@ -6,7 +6,9 @@
 #include "absl/status/status.h"
 #include "process/file_watch.h"
 #include "process/options.h"
+#include "process/readiness.h"
 #include "resilience/failure_policy.h"
+#include "telemetry/metrics.h"
 
 namespace bookstore::process {
 
@@ -18,6 +20,8 @@ class PolicyOptions {
   // After parse(): makes the policy the process's. One sentence when the file is no good and there
   // is no copy of a good one.
   absl::Status settle();
+  // A file that is refused keeps the shop from its next start: somebody must hear of it before.
+  static void report_to(Readiness& readiness, telemetry::Registry& metrics);
 
  private:
   // A bad file leaves the old policy in force, and the log and GET /admin/v1/policy say so.

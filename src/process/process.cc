@@ -176,6 +176,7 @@ std::optional<int> Process::parse() {
         /*required=*/false);
   }
   if (const auto status = impl_->policy.settle(); !status.ok()) return fail(status);
+  PolicyOptions::report_to(impl_->readiness, metrics());
   return std::nullopt;
 }
 

@@ -14,8 +14,17 @@ void Readiness::set(const std::string& name, std::string reason) {
 }
 
 void Readiness::ask(std::string name, std::function<std::string()> reason_if_not, bool required) {
+  ask(std::move(name), std::move(reason_if_not), [required] { return required; });
+}
+
+void Readiness::remark(std::string name, std::function<std::string()> text) {
+  ask(std::move(name), std::move(text), std::function<bool()>());
+}
+
+void Readiness::ask(std::string name, std::function<std::string()> reason_if_not,
+                    std::function<bool()> required_now) {
   const std::lock_guard lock(mutex_);
-  asked_.push_back({std::move(name), std::move(reason_if_not), required});
+  asked_.push_back({std::move(name), std::move(reason_if_not), std::move(required_now)});
 }
 
 Readiness::Report Readiness::report() const {
@@ -28,7 +37,10 @@ Readiness::Report Readiness::report() const {
   }
   // Outside the lock: a check may take locks of its own.
   for (const Asked& check : asked) {
-    report.checks.push_back({check.name, check.reason(), check.required});
+    std::string reason = check.reason();
+    const bool remark = check.required == nullptr;
+    if (remark && reason.empty()) continue;
+    report.checks.push_back({check.name, std::move(reason), !remark && check.required(), remark});
   }
   for (const Check& check : report.checks) {
     if (check.required && !check.reason.empty()) report.ready = false;

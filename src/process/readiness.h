@@ -15,6 +15,7 @@ class Readiness {
     std::string name;
     std::string reason;  // empty: ready
     bool required = true;
+    bool remark = false;  // about the process itself: it names no dependency
   };
   // A state that is told: "" is ready.
   void set(const std::string& name, std::string reason);
@@ -22,6 +23,11 @@ class Readiness {
   // outlive the last report. With `required` false a reason is shown but the process stays ready
   // (a degraded dependency).
   void ask(std::string name, std::function<std::string()> reason_if_not, bool required = true);
+  // As above, of what is needed at some times and not at others.
+  void ask(std::string name, std::function<std::string()> reason_if_not,
+           std::function<bool()> required_now);
+  // What somebody should know, though work goes on. In a report only while it is not empty.
+  void remark(std::string name, std::function<std::string()> text);
 
   struct Report {
     bool ready = true;
@@ -33,7 +39,7 @@ class Readiness {
   struct Asked {
     std::string name;
     std::function<std::string()> reason;
-    bool required;
+    std::function<bool()> required;  // null: a remark
   };
   mutable std::mutex mutex_;  // guards both
   std::vector<std::pair<std::string, std::string>> told_;

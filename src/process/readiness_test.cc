@@ -27,5 +27,15 @@ TEST(Readiness, ADegradedPartIsShownButDoesNotCount) {
   EXPECT_EQ(report.checks[0].reason, "connection refused");
 }
 
+TEST(Readiness, ARemarkIsThereOnlyWhileItSaysSomethingAndStopsNoWork) {
+  Readiness readiness;
+  std::string text;
+  readiness.remark("failure policy", [&] { return text; });
+  EXPECT_TRUE(readiness.report().checks.empty());
+  text = "its file is spoiled";
+  EXPECT_EQ(readiness.report().checks.at(0).reason, text);
+  EXPECT_TRUE(readiness.report().ready);
+}
+
 }  // namespace
 }  // namespace bookstore::process

@@ -80,6 +80,16 @@ TEST(Admission, InAFloodAsManyAreServedAsEverAndSoon) {
   EXPECT_TRUE(shop.run(350, 10'000).refused_ms.empty()) << "it is patient again";
 }
 
+TEST(Admission, WavesALittleAboveWhatItCanDoDoNotBecomeUsual) {
+  SimulatedShop shop(/*bank_ms=*/50);
+  for (int wave = 0; wave < 100; ++wave) {
+    shop.run(530, 1'000);
+    shop.run(490, 2'000);
+  }
+  shop.run(2'500, 2'000);
+  EXPECT_LE(percentile(shop.run(2'500, 10'000).served_ms, 99), 130);
+}
+
 // That the simulation can tell.
 TEST(Admission, WithoutALimitEverybodyWaitsInAFlood) {
   SimulatedShop shop(/*bank_ms=*/50, {.limit = {.min = 256}});

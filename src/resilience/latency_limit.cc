@@ -11,7 +11,8 @@ constexpr base::DurationMs kWindowMs = 100;
 constexpr int64_t kWindowRequests = 20;
 constexpr double kTolerance = 1.25;  // times what is usual
 constexpr double kLearning = 0.05;   // the weight of one window in what is usual
-constexpr double kNearMin = 1.05;
+constexpr double kProbe = 1.1;
+constexpr double kStepUnused = 0.98;  // a flood must not find the doors wide open
 // The effect of a change shows a window later: larger steps would swing.
 constexpr double kStepDown = 0.85, kStepUp = 1.1;
 
@@ -31,13 +32,18 @@ void LatencyLimit::note(base::DurationMs took_ms, bool full, base::SteadyMs now_
   window_ = {.began_ms = now_ms};
 }
 
+void LatencyLimit::learn(double usual_ms) {
+  usual_ms_ += (usual_ms_ == 0 ? 1 : kLearning) * (usual_ms - usual_ms_);
+}
+
 void LatencyLimit::judge(double mean_ms, bool full) {
-  const bool fewest = limit_ < kNearMin * static_cast<double>(config_.min);
-  if (!full || fewest) usual_ms_ += (usual_ms_ == 0 ? 1 : kLearning) * (mean_ms - usual_ms_);
-  if (!full) return;
+  // When full, just enough to try a few more: where those make nobody slower, more and more follow.
+  if (limit_ < kProbe * static_cast<double>(config_.min))
+    learn(full ? mean_ms * kProbe / kTolerance : mean_ms);
   // Little's law: where no more get through, the time of each goes with their number.
   const double wanted_ms = std::max(static_cast<double>(config_.quick_ms), kTolerance * usual_ms_);
-  const double step = std::clamp(wanted_ms / std::max(mean_ms, 1.0), kStepDown, kStepUp);
+  const double step =
+      !full ? kStepUnused : std::clamp(wanted_ms / std::max(mean_ms, 1.0), kStepDown, kStepUp);
   limit_ =
       std::clamp(limit_ * step, static_cast<double>(config_.min), static_cast<double>(config_.max));
 }

@@ -10,9 +10,9 @@ namespace bookstore::resilience {
 // whole time can be measured (AdaptiveLimit sees its own line). More, while more are wanted and
 // each takes hardly longer than usual; fewer, when it takes longer.
 //
-// What is usual is learned only while nobody is kept out or the limit can fall no further. So a
-// flood that lasts cannot raise it step by step, and a bank that needs 200 ms from now on does.
-// Pure; not thread safe.
+// What is usual is learned only near the lowest limit, to which it returns when it is not needed or
+// does not help. So a load that rises or lasts cannot raise it step by step, and a bank that needs
+// 200 ms from now on does. Pure; not thread safe.
 class LatencyLimit {
  public:
   struct Config {
@@ -34,6 +34,7 @@ class LatencyLimit {
     base::DurationMs took_ms = 0;  // together
     bool full = false;
   };
+  void learn(double usual_ms);
   void judge(double mean_ms, bool full);
 
   const Config config_;

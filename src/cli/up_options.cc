@@ -70,7 +70,8 @@ void add_up_options(CLI::App& command, platform::PlatformOptions& options) {
   command
       .add_option("--database", options.database,
                   "use this PostgreSQL (libpq URL) instead of a private one; with two hosts, a "
-                  "primary and its synchronous standby, the shop outlives either")
+                  "primary and its synchronous standby, the shop outlives either (as before; "
+                  "'private' for a new platform)")
       ->type_name("URL");
   command.add_option("--model", options.model, "a sentence-transformers folder")
       ->required()

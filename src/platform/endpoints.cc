@@ -107,6 +107,8 @@ absl::Status write_endpoints(const std::filesystem::path& path, const Endpoints&
                         {"services", services}};
   if (!endpoints.certificates.empty()) document["certificates"] = endpoints.certificates;
   if (!endpoints.failure_policy.empty()) document["failure_policy"] = endpoints.failure_policy;
+  if (endpoints.database_is_outside) document["database_is_outside"] = true;
+  document["options"] = json::Array(endpoints.options.begin(), endpoints.options.end());
   return write_file(path, json::write(document) + "\n", 0600);
 }
 
@@ -117,6 +119,7 @@ absl::StatusOr<Endpoints> read_endpoints(const std::filesystem::path& path) {
   const json::Object& object = document->get_object();
   Endpoints endpoints{.http_port = port_of(object.if_contains("http")),
                       .database = text_of(object.if_contains("database")),
+                      .database_is_outside = object.contains("database_is_outside"),
                       .key_file = text_of(object.if_contains("key_file")),
                       .admin_token_file = text_of(object.if_contains("admin_token_file")),
                       .certificates = text_of(object.if_contains("certificates")),
@@ -124,6 +127,9 @@ absl::StatusOr<Endpoints> read_endpoints(const std::filesystem::path& path) {
   // A platform of an earlier version did not write it.
   if (std::string precision = text_of(object.if_contains("precision")); !precision.empty())
     endpoints.precision = std::move(precision);
+  if (const json::Value* options = object.if_contains("options"); options && options->is_array())
+    for (const json::Value& option : options->get_array())
+      endpoints.options.push_back(text_of(&option));
   // Each is the one before plus one, so their number says all.
   const json::Value* orchestrators = object.if_contains("orchestrators");
   if (orchestrators != nullptr && orchestrators->is_array() && !orchestrators->get_array().empty())

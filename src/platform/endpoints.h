@@ -5,6 +5,7 @@
 #include <map>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "absl/status/statusor.h"
 #include "platform/state_dir.h"
@@ -15,13 +16,15 @@ namespace bookstore::platform {
 struct Endpoints {
   uint16_t http_port = 0;  // of the first orchestrator; the others have the ports that follow
   int orchestrators = 1;
-  std::string database;  // libpq URL
+  std::string database;              // libpq URL
+  bool database_is_outside = false;  // somebody else starts it
   std::string key_file;
   std::string admin_token_file;          // for operators: bookstorectl finds it here
   std::string certificates;              // their folder; empty: the processes speak plaintext
   std::string failure_policy;            // the operator's own file; empty: the project's
   std::string precision = "fp32";        // of the model that suggestions run: imports do as it does
   std::map<std::string, uint16_t> grpc;  // service → port; its metrics port is 1000 above
+  std::vector<std::string> options;      // of this run: the next tells which it lacks
 
   // How many members the order executor has.
   int executors() const;

@@ -23,9 +23,11 @@ Endpoints several(int orchestrators) {
   return {.http_port = 18'080,
           .orchestrators = orchestrators,
           .database = "postgresql:///x",
+          .database_is_outside = orchestrators > 1,
           .key_file = "/k",
           .precision = "int8",
-          .grpc = default_ports()};
+          .grpc = default_ports(),
+          .options = {"--tls", "--checkers 2"}};
 }
 
 TEST_F(EndpointsFile, BringsBackWhatWasWritten) {

@@ -73,8 +73,9 @@ Platform::~Platform() {
 }
 
 absl::Status Platform::start() {
+  recall_last_run();
   // Before there is a folder that a refused start would leave behind.
-  BOOKSTORE_RETURN_IF_ERROR(choose_policy());
+  BOOKSTORE_RETURN_IF_ERROR(check_policy());
   if (!std::filesystem::exists(state_.path())) BOOKSTORE_RETURN_IF_ERROR(check_http_ports());
   BOOKSTORE_RETURN_IF_ERROR(claim_state());
   BOOKSTORE_RETURN_IF_ERROR(choose_endpoints());
@@ -86,27 +87,23 @@ absl::Status Platform::start() {
   return wait_for_vectors();
 }
 
-// Who chose a stricter one must not sell by ours after a power cut.
-absl::Status Platform::choose_policy() {
-  if (!options_.failure_policy.empty()) {
-    endpoints_.failure_policy = std::filesystem::absolute(options_.failure_policy).string();
-  } else if (const auto last = read_endpoints(state_.endpoints()); last.ok()) {
-    endpoints_.failure_policy = last->failure_policy;
-  }
+void Platform::recall_last_run() {
+  const Endpoints last = read_endpoints(state_.endpoints()).value_or(Endpoints{});
+  // Who chose a stricter one must not sell by ours after a power cut.
+  endpoints_.failure_policy = options_.failure_policy.empty()
+                                  ? last.failure_policy
+                                  : std::filesystem::absolute(options_.failure_policy).string();
+  endpoints_.database = outside_database(options_, last);
+  endpoints_.database_is_outside = !endpoints_.database.empty();
+  endpoints_.options = options_of_one_run(options_);
+  left_out_ = options_left_out(options_, last);
+}
+
+absl::Status Platform::check_policy() const {
   const auto policy = resilience::read_failure_policy(endpoints_.failure_policy_file());
   if (policy.ok()) return absl::OkStatus();
   return absl::InvalidArgumentError(base::str(policy.status().message()) +
                                     "; mend it, or name another with --failure-policy FILE");
-}
-
-void Platform::tell_what_is_left_out(const Endpoints& last) {
-  std::string options;
-  if (!last.certificates.empty() && !options_.tls) options += " --tls";
-  if (last.checkers() > options_.checkers)
-    options += " --checkers " + std::to_string(last.checkers());
-  if (last.orchestrators > options_.orchestrators)
-    options += " --orchestrators " + std::to_string(last.orchestrators);
-  if (!options.empty()) console_.line("the last run had" + options + "; this one has not");
 }
 
 absl::Status Platform::claim_state() {
@@ -163,7 +160,6 @@ absl::Status Platform::choose_endpoints() {
   const std::map<std::string, uint16_t> defaults = default_ports(
       {.executors = std::max(before, wanted_executors_), .checkers = options_.checkers});
   if (last.ok()) {
-    tell_what_is_left_out(*last);
     BOOKSTORE_RETURN_IF_ERROR(choose_ports_again(last->grpc, defaults, promised));
   } else if (options_.default_state) {
     BOOKSTORE_ASSIGN_OR_RETURN(endpoints_.grpc, choose_ports(defaults, random_, promised));
@@ -200,12 +196,18 @@ absl::Status Platform::secure_transport() {
   return absl::OkStatus();
 }
 
+absl::Status Platform::check_outside_database() {
+  if (options_.database.empty())
+    console_.line(
+        "the database is the last run's; '--database URL' or '--database private' changes that");
+  const base::Deadline deadline = base::Deadline::after(clock_, kDatabaseMs);
+  BOOKSTORE_RETURN_IF_ERROR(provide_vector_extension(endpoints_.database, clock_, deadline));
+  return check_standby(endpoints_.database, clock_, deadline);
+}
+
 absl::Status Platform::start_database() {
-  if (!options_.database.empty()) {
-    endpoints_.database = options_.database;
-    const base::Deadline deadline = base::Deadline::after(clock_, kDatabaseMs);
-    BOOKSTORE_RETURN_IF_ERROR(provide_vector_extension(options_.database, clock_, deadline));
-    BOOKSTORE_RETURN_IF_ERROR(check_standby(options_.database, clock_, deadline));
+  if (endpoints_.database_is_outside) {
+    BOOKSTORE_RETURN_IF_ERROR(check_outside_database());
     return write_endpoints(state_.endpoints(), endpoints_);
   }
   BOOKSTORE_ASSIGN_OR_RETURN(postgres_, PrivatePostgres::prepare(state_, {}));
@@ -401,6 +403,8 @@ void Platform::introduce() {
   if (postgres_.has_value()) rows.push_back({{"PostgreSQL"}, {endpoints_.database}});
   rows.push_back({{"state"}, {state_.path().string()}});
   console_.table({"what", "where"}, rows);
+  if (!left_out_.empty())
+    console_.line("the last run had " + absl::StrJoin(left_out_, " ") + "; this one has not");
   console_.line("ready in " + terminal::format_duration(clock_.steady_ms() - started_ms_));
 }
 

@@ -1,9 +1,5 @@
 #pragma once
 
-#include <sys/types.h>
-
-#include <filesystem>
-#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -16,6 +12,7 @@
 #include "platform/endpoints.h"
 #include "platform/layout.h"
 #include "platform/log_book.h"
+#include "platform/options.h"
 #include "platform/play_network.h"
 #include "platform/playground.h"
 #include "platform/private_postgres.h"
@@ -26,29 +23,6 @@
 #include "terminal/console.h"
 
 namespace bookstore::platform {
-
-struct PlatformOptions {
-  std::filesystem::path state = default_state_folder();
-  uint16_t http_port = 8080;
-  int orchestrators = 1;                 // at http_port and those that follow
-  int executors = 0;                     // 0: as many as the state folder has; a new one gets three
-  int checkers = 1;                      // of verification and fraud detection, each
-  std::string database;                  // empty: a private one
-  std::filesystem::path model;           // a sentence-transformers folder
-  bool own_model = false;                // the user's, not the pinned one
-  std::string precision = "fp32";        // of the model's layers, or int8
-  std::filesystem::path previous_model;  // answers until `model` has every vector; empty: none
-  bool default_state = true;             // the first platform of a machine takes the default ports
-  bool tls = false;  // between the processes, with certificates of the state folder
-  std::vector<std::string> allowed_origins = {"*"};
-  std::vector<std::string> trusted_proxies;  // beside this machine's own
-  std::filesystem::path failure_policy;      // empty: as in the last run
-  pid_t owner = 0;    // the platform stops when this process ends; 0: nobody's
-  bool play = false;  // its operators may break it
-  // With `play`: opens a door to the playground before the orchestrators start, and says what they
-  // are told of it (their --play). Closed by its owner before stop().
-  std::function<absl::StatusOr<std::string>(Playground&, const Endpoints&)> open_play;
-};
 
 // Everything that `up` runs. start() once, then stop(); one thread.
 class Platform {
@@ -67,13 +41,14 @@ class Platform {
   void stop();
 
  private:
-  absl::Status choose_policy();
-  void tell_what_is_left_out(const Endpoints& last);
+  void recall_last_run();
+  absl::Status check_policy() const;
   absl::Status claim_state();
   absl::Status check_http_ports() const;
   absl::Status choose_endpoints();
   absl::Status secure_transport();
   absl::Status start_database();
+  absl::Status check_outside_database();
   absl::Status migrate();
   absl::Status load_catalogue();
   absl::Status start_services();
@@ -98,6 +73,7 @@ class Platform {
   const base::SteadyMs started_ms_;
   std::optional<StateLock> lock_;
   Endpoints endpoints_;
+  std::vector<std::string> left_out_;  // options of the last run
   int wanted_executors_ = 1;
   std::optional<PrivatePostgres> postgres_;
   std::unique_ptr<LogBook> logs_;

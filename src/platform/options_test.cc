@@ -1,0 +1,36 @@
+#include "platform/options.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace bookstore::platform {
+namespace {
+
+using ::testing::ElementsAre;
+using ::testing::IsEmpty;
+
+TEST(PlatformOptions, AShopStaysWithItsDatabaseUntilAnotherIsNamed) {
+  const Endpoints last{.database = "postgresql://db1,db2/shop", .database_is_outside = true};
+  EXPECT_EQ(outside_database({}, last), last.database);
+  EXPECT_EQ(outside_database({.database = "postgresql://db3/shop"}, last), "postgresql://db3/shop");
+  EXPECT_EQ(outside_database({.database = kPrivateDatabase}, last), "");
+}
+
+TEST(PlatformOptions, APrivateDatabaseIsStartedAndNotLookedForWhereItWas) {
+  EXPECT_EQ(outside_database({}, {.database = "postgresql:///bookstore?host=/run/x"}), "");
+}
+
+TEST(PlatformOptions, WhatWasForgottenIsToldAndWhatWasChangedIsNot) {
+  const PlatformOptions before{.checkers = 2,
+                               .tls = true,
+                               .allowed_origins = {"https://shop.example"},
+                               .trusted_proxies = {"10.1.0.0/16"}};
+  const Endpoints last{.options = options_of_one_run(before)};
+  EXPECT_THAT(options_left_out(before, last), IsEmpty());
+  EXPECT_THAT(
+      options_left_out({.checkers = 3}, last),
+      ElementsAre("--tls", "--allow-origin https://shop.example", "--trusted-proxy 10.1.0.0/16"));
+}
+
+}  // namespace
+}  // namespace bookstore::platform

@@ -110,7 +110,7 @@ test('a reload in the middle leads to the order', async (t) => {
 });
 
 test('a reload in the middle, and the order never arrived', async (t) => {
-  const { page } = await reloadedWhileBuying(t, (route) => route.fulfill({ status: 404, json: { code: 'no_such_order', status: 404, retryable: false } }));
+  const { page } = await reloadedWhileBuying(t, (route) => route.fulfill({ status: 404, json: { code: 'no_such_purchase', status: 404, retryable: false } }));
   await page.getByText('Your order had not arrived when this page was closed. Nothing was charged.').waitFor();
   assert.equal(await page.getByLabel('Full name').inputValue(), 'Ada Reader');
   assert.equal(await page.getByLabel('Card number').inputValue(), '');

@@ -17,7 +17,7 @@ test('each change is told as it happens', async (t) => {
   await hasHeading(page, 'Thank you. Your order is safe with us.');
   becomes({ status: 'executing' });
   await hasHeading(page, 'We are setting your books aside.');
-  assert.equal(await page.locator('[aria-current=step]').textContent().then((text) => text.startsWith('Set aside and paid')), true);
+  assert.equal(await page.locator('[aria-current=step]').textContent().then((text) => text.startsWith('Being set aside and paid')), true);
   becomes({ status: 'completed' });
   await hasHeading(page, 'Paid, and ready to go out.');
 });

@@ -1,60 +1,66 @@
-// One purchase, from the press of the button to an order: it is sent until there is an answer, always
-// under the cart's key, so that it buys once however often it is sent.
+// One purchase, from the press of the button to an order: it is sent while the shopper wants it and nobody
+// has decided, always under the cart's key, so that it buys once however often it is sent.
 import { Problem, ask, askAsCustomer, type Order } from './api';
 import { cart, placed, type Purchase } from './kept';
 
 const WAIT_MAX_MS = 10_000;
-const ARRIVES_MS = 5000;  // an order that has left, also out of another tab that is still open
+const ARRIVES_MS = 5000;    // an order that has left, also out of another tab that is still open
+const WANTED_MS = 600_000;  // who pressed the button longer ago may have bought elsewhere
 
-const pause = (ms: number) => new Promise((resolve) => { setTimeout(resolve, ms); });
+type Tell = (code: string) => void;  // hears what is being waited for
+
+const pause = ({ retryAfterMs }: Problem, tries: number, stop?: AbortSignal) => new Promise<unknown>((resolve) => {
+  setTimeout(resolve, stop?.aborted ? 0 : Math.min(WAIT_MAX_MS, retryAfterMs * 1.5 ** tries));
+  stop?.addEventListener('abort', resolve);
+});
 
 // A Problem, also of a call that came to no answer: then nobody knows what became of it.
 const problemOf = (reason: unknown) => (reason instanceof Problem ? reason : new Problem(0, 'outcome_unknown', [], true));
+const unanswered = ({ status, code }: Problem) => status === 0 || code === 'no_answer';
 
-// Goes on until somebody has decided. `tell` hears what is being waited for.
-async function insist<T>(call: () => Promise<T>, tell: (problem: Problem) => void): Promise<T> {
-  for (let tries = 0; ; tries++) {
-    try {
-      return await call();
-    } catch (reason) {
-      const problem = problemOf(reason);
-      if (!problem.retryable) throw problem;
-      tell(problem);
-      await pause(Math.min(WAIT_MAX_MS, problem.retryAfterMs * 1.5 ** tries));
+function bought(order: Order, key: string, to: string[]): Order {
+  placed(order, key, to);
+  return order;
+}
+
+// Nothing more is sent after `stop`, or once the cart is another. What has left cannot be called back, so
+// the server is asked then: the order if there is one, else it rejects with `stopped`.
+export async function buy(key: string, form: object, to: string[], tell: Tell, stop: AbortSignal): Promise<Order> {
+  const items = JSON.stringify(cart.items());
+  const until = Date.now() + WANTED_MS;
+  const wanted = () => !stop.aborted && Date.now() < until && cart.key() === key && JSON.stringify(cart.items()) === items;
+  let sentAt = 0;  // of the last one that may still arrive
+  for (let tries = 0; wanted(); tries++) {
+    cart.sending(Date.now());
+    const answer = await askAsCustomer<Order>('/v1/checkout', { method: 'POST', headers: { 'Idempotency-Key': key }, body: form }).catch(problemOf);
+    if (!(answer instanceof Problem)) return bought(answer.body, key, to);
+    if (!answer.retryable) {
+      cart.notBought(key);
+      throw answer;
     }
+    if (unanswered(answer)) sentAt = Date.now();
+    if (!stop.aborted) tell(answer.code);
+    await pause(answer, tries, stop);
   }
-}
-
-type Tell = (problem: Problem) => void;
-
-export async function buy(key: string, form: object, to: string[], tell: Tell): Promise<Order> {
-  cart.sending(Date.now());
-  try {
-    const { body } = await insist(() => askAsCustomer<Order>('/v1/checkout', { method: 'POST', headers: { 'Idempotency-Key': key }, body: form }), tell);
-    placed(body, key, to);
-    return body;
-  } catch (problem) {
-    cart.sending(undefined);
-    throw problem;
-  }
-}
-
-// What became of a purchase whose page was closed before the answer came. Rejects with `came_back` when
-// nothing had arrived, with `perhaps` when this server cannot say, else with its refusal.
-export async function lookBack({ key, sentAt = 0 }: Purchase, to: string[], tell: Tell): Promise<Order> {
-  const look = () => ask<Order>('/v1/checkout', { headers: { 'Idempotency-Key': key } }).catch((reason) => {
-    const early = reason instanceof Problem && reason.code === 'no_such_order' && Date.now() < sentAt + ARRIVES_MS;
-    throw early ? new Problem(reason.status, 'in_progress', [], true) : reason;
+  tell('looking');
+  return lookBack({ key, sentAt }, to).catch((problem: Problem) => {
+    throw problem.code === 'came_back' ? new Problem(problem.status, 'stopped') : problem;
   });
-  try {
-    const { body } = await insist(look, tell);
-    placed(body, key, to);
-    return body;
-  } catch (reason) {
-    cart.sending(undefined);
-    const { status, code } = reason as Problem;
-    if (status === 405 || code === 'no_such_route') throw new Problem(status, 'perhaps');
-    if (status === 404) throw new Problem(status, 'came_back');
-    throw reason;
+}
+
+// What became of a purchase whose answer nobody saw; asking buys nothing. Rejects with `came_back` when
+// nothing had arrived, with `perhaps` when this server cannot say, else with its refusal.
+export async function lookBack({ key, sentAt = 0 }: Pick<Purchase, 'key' | 'sentAt'>, to: string[]): Promise<Order> {
+  for (let tries = 0; ; tries++) {
+    const answer = await ask<Order>('/v1/checkout', { headers: { 'Idempotency-Key': key } }).catch(problemOf);
+    if (!(answer instanceof Problem)) return bought(answer.body, key, to);
+    const { status, code, retryable } = answer;
+    const early = code === 'no_such_purchase' && Date.now() < sentAt + ARRIVES_MS;
+    if (!retryable && !early) {
+      cart.notBought(key);
+      if (status === 405 || code === 'no_such_route') throw new Problem(status, 'perhaps');
+      throw status === 404 ? new Problem(status, 'came_back') : answer;
+    }
+    await pause(answer, early ? 0 : tries);
   }
 }

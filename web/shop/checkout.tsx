@@ -27,8 +27,11 @@ function Summary({ lines }: { lines: Line[] }) {
   );
 }
 
-const WhereTo = ({ form }: { form: Form }) => (
-  <fieldset>
+// Locked while an order is on its way: what was typed then would not be in it.
+interface Part { form: Form; locked: boolean }
+
+const WhereTo = ({ form, locked }: Part) => (
+  <fieldset disabled={locked}>
     <legend>Where to</legend>
     <Field form={form} name="/customer/email" label="E-mail" type="email" autoComplete="email" autoCapitalize="none" spellCheck={false} />
     <Field form={form} name={`${SHIPPING}/name`} label="Full name" autoComplete="shipping name" dir="auto" />
@@ -49,10 +52,10 @@ function Card({ form }: { form: Form }) {
   );
 }
 
-function WhoPays({ form }: { form: Form }) {
+function WhoPays({ form, locked }: Part) {
   const same = sameBill(form.values);
   return (
-    <fieldset>
+    <fieldset disabled={locked}>
       <legend>Who pays</legend>
       <label className="tick">
         <input type="checkbox" checked={same} onChange={({ target }) => {
@@ -94,22 +97,24 @@ export function Checkout() {
   const { lines, ready, lost } = now;
   const form = useForm({ [`${SHIPPING}/country`]: likelyCountry, [`${BILLING}/country`]: likelyCountry });
   const element = useRef<HTMLFormElement>(null);
-  const { said = lost ? notice('lost') : undefined, working, submit, key } = usePurchase(element, form, now);
+  const { said = lost ? notice('lost') : undefined, working, submit, stop, key } = usePurchase(element, form, now);
   const bought = useKept().placed.find((order) => key && order.key === key);
   useTitle('Check out');
 
   // By another tab, or by this one before it was closed.
   if (bought && !working) return <Instead text="This cart has been bought. Nothing more is to be done." link="See the order" href={`/orders/${bought.id}`} />;
+  if (!lines.length && working) return <Page><What said={notice('looking')} left={0} /></Page>;
   if (!lines.length) return <Instead text="Your cart is empty." link="Find a book" href="/" />;
   if (!lines.some(({ quantity }) => quantity > 0)) return <Instead text="Nothing in your cart can be bought right now." link="Find another book" href="/" />;
   return (
     <Page>
       <Summary lines={lines} />
       <form ref={element} noValidate onSubmit={(event) => { event.preventDefault(); submit(); }}>
-        <WhereTo form={form} />
-        <WhoPays form={form} />
+        <WhereTo form={form} locked={working} />
+        <WhoPays form={form} locked={working} />
         {said && <What said={said} left={Object.keys(form.wrong).length} />}
         <button className="button" aria-disabled={working || !ready}>{working ? 'Placing your order …' : `Buy for ${sum(total(lines))}`}</button>
+        {stop && <button type="button" className="button second" onClick={stop}>Stop trying</button>}
         <p className="small soft">We charge your card once your books are set aside for you, not before.</p>
       </form>
     </Page>

@@ -11,6 +11,7 @@ export interface Purchase {
   key: string;
   items: Item[];
   sentAt?: number;  // the order left this browser then, and no answer has been seen
+  sent?: Item[];    // what was in it: the cart can be changed meanwhile
 }
 
 export interface Placed {
@@ -18,6 +19,7 @@ export interface Placed {
   to?: string[];  // the recipient and the lines of the address
   key?: string;    // under which it was bought; one that came to nothing has given it back
   items?: Item[];  // until it is known what became of them
+  unseen?: boolean;  // its page has not been opened: the shopper may not know of it
 }
 
 interface Kept { cart?: Purchase; placed: Placed[]; token?: string }
@@ -108,27 +110,33 @@ export const cart = {
   set: (items: Item[]) => change((all) => ({ ...all, cart: withItems(all.cart, items) })),
   add: (book_id: string, price: Money) => cart.set(added(cart.items(), { book_id, quantity: 1, price })),
   putBack: (items: Item[]) => cart.set(items.reduce(added, cart.items())),
-  // Before an order leaves, and once it is known that nothing was bought.
-  sending: (now?: number) => change((all) => ({ ...all, cart: all.cart && { ...all.cart, sentAt: now } })),
+  // Before an order leaves.
+  sending: (now: number) => change((all) => ({ ...all, cart: all.cart && { ...all.cart, sentAt: now, sent: all.cart.items } })),
+  notBought: (key: string) => change((all) => (all.cart?.key === key ? { ...all, cart: { key, items: all.cart.items } } : all)),
   // Nothing was bought under this key, and the server takes no more tries with it.
   beginAgain: () => change((all) => ({ ...all, cart: all.cart && { key: newKey(), items: all.cart.items } })),
 };
 
 // ---- Orders ------------------------------------------------------------------------------------------
 
-// An accepted order takes the cart and its key along. A second tab may have done so already.
+const without = (items: Item[], gone: Item[]) => items.map((item) => (
+  { ...item, quantity: item.quantity - (gone.find(({ book_id }) => book_id === item.book_id)?.quantity ?? 0) }));
+
+// An accepted order takes its books and the cart's key along. A second tab may have done so already.
 export function placed(order: { id: string; created_at: string; customer_token?: string }, key: string, to: string[]) {
   change((all) => {
-    const items = all.cart?.key === key ? all.cart.items : undefined;
+    const items = all.cart?.key === key ? all.cart.sent ?? all.cart.items : undefined;
     const known = all.placed.find(({ id }) => id === order.id);
-    const entry = { id: order.id, at: order.created_at, to: known?.to ?? to, key, items: items ?? known?.items };
+    const entry = { id: order.id, at: order.created_at, to: known?.to ?? to, key, items: items ?? known?.items, unseen: known ? known.unseen : true };
     return {
-      cart: items ? undefined : all.cart,
+      cart: items ? withItems(undefined, without(all.cart?.items ?? [], items)) : all.cart,
       placed: [entry, ...all.placed.filter(({ id }) => id !== order.id)].slice(0, PLACED_MAX),
       token: order.customer_token ?? all.token,
     };
   });
 }
+
+export const seen = (id: string) => change((all) => ({ ...all, placed: all.placed.map((one) => (one.id === id ? { ...one, unseen: undefined } : one)) }));
 
 // An order that came to nothing brings the books back, with their key when the cart is empty. One that
 // was completed or cancelled has used its key up.
@@ -139,7 +147,7 @@ export function settled(id: string, outcome: 'bought' | 'came to nothing') {
   const bought = outcome === 'bought';
   change((all) => ({
     ...all,
-    cart: bought ? all.cart : { key: all.cart?.key ?? order.key ?? newKey(), items: items.reduce(added, all.cart?.items ?? []) },
+    cart: bought ? all.cart : { ...all.cart, key: all.cart?.key ?? order.key ?? newKey(), items: items.reduce(added, all.cart?.items ?? []) },
     placed: all.placed.map((one) => (one.id === id ? { ...one, items: undefined, key: bought ? one.key : undefined } : one)),
   }));
 }

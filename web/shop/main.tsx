@@ -8,6 +8,7 @@ import { Help } from './help';
 import { useKept } from './kept';
 import { AtPlace, Link, go, useAddress, type Place } from '../shared/place';
 import { Search } from './search';
+import { Unseen } from './unseen';
 
 // Pages that come when they are needed. One that does not come has no connection, or belongs to an older
 // shop than the server's: the address is opened anew as soon as somebody answers there.
@@ -91,6 +92,7 @@ function Shop() {
         document.querySelector<HTMLElement>('#books, main')?.focus();
       }}>Skip to the {place.path === '/' ? 'books' : 'page'}</a>
       <Head {...place} />
+      <Unseen {...place} />
       <Fault key={place.path}><Suspense fallback={<main id="main" aria-busy tabIndex={-1} />}>{pageAt(place)}</Suspense></Fault>
       <footer className="foot small soft"><Link href="/help">How buying works</Link></footer>
     </AtPlace>

@@ -60,7 +60,7 @@ function Steps({ order }: { order: Order }) {
       const since = i === 0 ? order.created_at : i === now ? order.updated_at : undefined;
       return (
         <li key={status} className={i < now || done ? 'done' : i === now ? 'now' : undefined} aria-current={i === now ? 'step' : undefined}>
-          {name} {since && <time dateTime={since}>{time(since)}</time>}
+          {i === now && status === 'executing' ? 'Being set aside and paid' : name} {since && <time dateTime={since}>{time(since)}</time>}
         </li>
       );
     })}</ol>

@@ -56,7 +56,7 @@ export function sentence(pointer: string, { code, detail }: FieldError, about: A
 // Above the button: tone, what happened, what follows, a link.
 export interface Notice { tone: '' | 'good' | 'wait' | 'bad'; what: string; then: string; link?: [text: string, href: string] }
 
-const BUSY: Notice = { tone: 'wait', what: 'Many people are buying right now. Nothing was ordered yet.', then: 'We try again every few seconds. You can leave this page open.' };
+const BUSY: Notice = { tone: 'wait', what: 'Many people are buying right now. Nothing was ordered yet.', then: 'We try again every few seconds, as long as you stay on this page.' };
 const HELD_UP: Notice = { ...BUSY, what: 'Our checkout is held up for a moment. Nothing was ordered yet.' };
 const OTHER: Notice = { tone: 'wait', what: 'Something on our side did not go as planned.', then: 'Press the button once more. You cannot be charged twice.' };
 
@@ -70,11 +70,14 @@ const NOTICES: Record<string, Notice> = {
   key_reused: { tone: '', what: 'You have already bought this cart.', then: 'Nothing was ordered a second time.' },
   outcome_unknown: { tone: 'wait', what: 'The connection broke while you were ordering.', then: 'We are finding out whether your order arrived. You cannot be charged twice.' },
   too_many_tries: { tone: 'bad', what: 'This was refused ten times, so we stopped. Nothing was charged.', then: 'Your bank can tell you why. After that, another card and the button below begin anew.' },
+  looking: { tone: '', what: 'We are finding out whether your order arrived.', then: 'This page does not send it again, and goes on when there is an answer.' },
+  stopped: { tone: '', what: 'We have stopped trying. Nothing was ordered.', then: 'Change what you like. The button below begins anew.' },
   came_back: { tone: '', what: 'Your order had not arrived when this page was closed. Nothing was charged.', then: 'All is as you left it, but for the card: we never keep its number.' },
   perhaps: { tone: 'wait', what: 'This page was closed while your order was on its way.', then: 'Enter your card once more and press the button: if the order had arrived, you will see it, and you are not charged twice.' },
   lost: { tone: 'wait', what: 'No connection just now.', then: 'You can go on typing. The button works as soon as there is one.' },
   disk_full: { ...BUSY, what: 'We cannot take orders right now. Nothing was ordered yet.' },
 };
+NOTICES.no_answer = NOTICES.outcome_unknown;  // a proxy's page instead of ours
 for (const code of ['queue_full', 'overloaded', 'expired']) NOTICES[code] = BUSY;
 for (const code of ['timeout', 'no_leader', 'payment_unavailable', 'fraud_unavailable', 'verification_unavailable', 'database_unavailable']) NOTICES[code] = HELD_UP;
 

@@ -31,10 +31,11 @@ export function usePurchase(element: RefObject<HTMLFormElement>, form: Form, { l
   const [working, setWorking] = useState(false);
   const [key, setKey] = useState(cart.key);
   const open = useRef(true);
+  const sending = useRef<AbortController>();
   const focus = useRef(false);
 
   const arrived = ({ id }: Order) => { if (open.current) go(`/orders/${id}`, { replace: true }); };
-  const waits = ({ code }: Problem) => setSaid(notice(code));
+  const waits = (code: string) => setSaid(notice(code));
 
   function refused({ errors, ...rest }: Refusal) {
     const refusal: Refusal = { ...rest, errors: withCard(errors, form.values) };
@@ -61,10 +62,13 @@ export function usePurchase(element: RefObject<HTMLFormElement>, form: Form, { l
     const before = kept.read().cart;
     if (before?.sentAt) {
       setWorking(true);
-      setSaid(notice('in_progress'));
-      lookBack(before, whereTo(form.values), waits).then(arrived, refused);
+      waits('looking');
+      lookBack(before, whereTo(form.values)).then(arrived, refused);
     }
-    return () => { open.current = false; };
+    return () => {
+      open.current = false;
+      sending.current?.abort();
+    };
   }, []);
 
   function submit() {
@@ -75,8 +79,16 @@ export function usePurchase(element: RefObject<HTMLFormElement>, form: Form, { l
     setSaid(undefined);
     setWorking(true);
     setKey(now);
-    buy(now, request(form.values, lines), whereTo(form.values), waits).then(arrived, refused);
+    element.current.querySelector('button')?.focus();  // a field that is locked would lose it
+    sending.current = new AbortController();
+    buy(now, request(form.values, lines), whereTo(form.values), waits, sending.current.signal).then(arrived, refused);
   }
 
-  return { said, working, submit, key };
+  function stop() {
+    sending.current?.abort();
+    waits('looking');
+  }
+
+  const triesAgain = working && said !== undefined && said !== notice('looking');
+  return { said, working, submit, key, stop: triesAgain ? stop : undefined };
 }

@@ -5,6 +5,7 @@
 #include "cli/shop.h"
 #include "http/client.h"
 #include "json/json.h"
+#include "postgres/health_probe.h"
 
 namespace bookstore::cli {
 namespace {
@@ -26,9 +27,10 @@ std::vector<std::string> turned_away(const std::string& orchestrator, const json
   if (checks == nullptr || !checks->is_array()) return {orchestrator + " does not say how it is"};
   for (const json::Value& check : checks->get_array()) {
     if (!denies(check, "ready")) continue;
-    const char* const how = denies(check, "required") ? " is degraded: " : " takes no orders: ";
-    sentences.push_back(
-        absl::StrCat(orchestrator, how, text_at(check, "/name"), ": ", text_at(check, "/reason")));
+    const std::string reason = text_at(check, "/reason");
+    const bool sells = denies(check, "required") || postgres::sells_on_one_server(reason);
+    sentences.push_back(absl::StrCat(orchestrator, sells ? " is degraded: " : " takes no orders: ",
+                                     text_at(check, "/name"), ": ", reason));
   }
   return sentences;
 }

@@ -23,6 +23,12 @@ TEST(TurnedAway, WhatOrdersCannotDoWithoutIsToldApartFromWhatTheyCan) {
                           "orchestrator 127.0.0.1:8080 is degraded: fraud: it cannot be reached"));
 }
 
+TEST(TurnedAway, AShopThatHasFailedOverTakesOrders) {
+  const auto readyz = json::parse(R"({"checks": [{"name": "postgresql", "ready": false,
+      "required": true, "reason": "no_standby: what is sold now is on one server alone"}]})");
+  EXPECT_THAT(turned_away("it", *readyz), ElementsAre(::testing::StartsWith("it is degraded")));
+}
+
 TEST(TurnedAway, WhoIsReadyHasNoReasonAndWhoTalksNonsenseIsNotReady) {
   EXPECT_THAT(turned_away("it", *json::parse(R"({"ready": true, "checks": []})")), IsEmpty());
   EXPECT_THAT(turned_away("it", json::Value()), ElementsAre("it does not say how it is"));

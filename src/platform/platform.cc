@@ -201,8 +201,8 @@ absl::Status Platform::check_outside_database() {
     console_.line(
         "the database is the last run's; '--database URL' or '--database private' changes that");
   const base::Deadline deadline = base::Deadline::after(clock_, kDatabaseMs);
-  BOOKSTORE_RETURN_IF_ERROR(provide_vector_extension(endpoints_.database, clock_, deadline));
-  return check_standby(endpoints_.database, clock_, deadline);
+  BOOKSTORE_RETURN_IF_ERROR(check_standby(endpoints_.database, clock_, deadline));
+  return provide_vector_extension(endpoints_.database, clock_, deadline);
 }
 
 absl::Status Platform::start_database() {

@@ -305,14 +305,17 @@ absl::Status provide_vector_extension(const std::string& conninfo, const base::C
 
 absl::Status check_standby(const std::string& conninfo, const base::Clock& clock,
                            base::Deadline deadline) {
-  if (!postgres::names_several_servers(conninfo)) return absl::OkStatus();
   BOOKSTORE_ASSIGN_OR_RETURN(auto connection,
                              postgres::Connection::open(conninfo, clock, deadline));
-  BOOKSTORE_ASSIGN_OR_RETURN(const std::string reason,
-                             postgres::why_no_standby(*connection, deadline));
+  const auto why = postgres::names_several_servers(conninfo) ? postgres::why_no_standby
+                                                             : postgres::why_commits_wait;
+  BOOKSTORE_ASSIGN_OR_RETURN(std::string reason, why(*connection, deadline));
   if (reason.empty()) return absl::OkStatus();
-  return absl::FailedPreconditionError(
-      reason + "; to sell without a standby, name one server alone in --database");
+  if (postgres::sells_on_one_server(reason))
+    reason +=
+        "; to start all the same, name that server alone in --database, and both again when there "
+        "is a standby";
+  return absl::FailedPreconditionError(reason);
 }
 
 void PrivatePostgres::remove_socket_folder() const {

@@ -66,7 +66,7 @@ absl::Status provide_vector_extension(const std::string& conninfo, const base::C
                                       base::Deadline deadline);
 
 // FAILED_PRECONDITION when `conninfo` names several servers and no synchronous standby confirms
-// what is sold: no service would become ready.
+// what is sold, or when commits wait for one that is missing: no service would become ready.
 absl::Status check_standby(const std::string& conninfo, const base::Clock& clock,
                            base::Deadline deadline);
 

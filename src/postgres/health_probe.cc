@@ -13,32 +13,40 @@ constexpr Statement kStandbys{
     "SELECT current_setting('synchronous_standby_names') AS names, current_user AS role, "
     " current_setting('synchronous_commit') AS waits, "
     " pg_has_role('pg_read_all_stats', 'USAGE') AS may_see, "
+    " (SELECT count(*) FROM pg_stat_replication) AS attached, "
     " (SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming' "
     "  AND sync_state IN ('sync', 'quorum')) AS synchronous"};
 
-absl::StatusOr<std::string> ping(Connection& connection, base::Deadline deadline) {
-  BOOKSTORE_RETURN_IF_ERROR(connection.query({"SELECT 1"}, {}, deadline).status());
-  return "";
+constexpr char kOnOneServer[] = "what is sold now is on one server alone";
+
+bool commits_ignore_standbys(const Row& row) {
+  return row.raw("waits") == "off" || row.raw("waits") == "local";
+}
+
+std::string read_waiting(const Row& row) {
+  if (row.raw("names").empty() || commits_ignore_standbys(row)) return "";
+  // Every role sees that somebody is attached, though not how.
+  if (row.int64(row.boolean("may_see") ? "synchronous" : "attached") > 0) return "";
+  return absl::StrCat(
+      "no_standby: none of synchronous_standby_names (", row.text("names"),
+      ") is attached, and every commit waits for one; bring it back, or sell without it: "
+      "ALTER SYSTEM SET synchronous_standby_names = '', then SELECT pg_reload_conf()");
 }
 
 std::string read_standbys(const Row& row) {
-  if (row.raw("names").empty()) {
-    return "no_standby: synchronous_standby_names is empty, so what is sold now is on one server "
-           "alone";
-  }
-  if (row.raw("waits") == "off" || row.raw("waits") == "local") {
-    return absl::StrCat("no_standby: synchronous_commit is ", row.text("waits"),
-                        ", so no commit waits for the standby");
-  }
+  if (std::string waiting = read_waiting(row); !waiting.empty()) return waiting;
+  if (row.raw("names").empty())
+    return absl::StrCat("no_standby: synchronous_standby_names is empty, so ", kOnOneServer);
+  if (commits_ignore_standbys(row))
+    return absl::StrCat("no_standby: synchronous_commit is ", row.text("waits"), ", so ",
+                        kOnOneServer);
   if (!row.boolean("may_see")) {
     return absl::StrCat(
         "this role may not see whether a standby is there: GRANT pg_read_all_stats "
         "TO \"",
         row.text("role"), "\"");
   }
-  if (row.int64("synchronous") > 0) return "";
-  return absl::StrCat("no_standby: none of synchronous_standby_names (", row.text("names"),
-                      ") is attached, and every commit waits for one");
+  return "";
 }
 
 }  // namespace
@@ -46,6 +54,15 @@ std::string read_standbys(const Row& row) {
 absl::StatusOr<std::string> why_no_standby(Connection& connection, base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const Result rows, connection.query(kStandbys, {}, deadline));
   return read_standbys(rows[0]);
+}
+
+absl::StatusOr<std::string> why_commits_wait(Connection& connection, base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const Result rows, connection.query(kStandbys, {}, deadline));
+  return read_waiting(rows[0]);
+}
+
+bool sells_on_one_server(std::string_view reason) {
+  return reason.ends_with(kOnOneServer);
 }
 
 HealthProbe::HealthProbe(Pool& pool, base::DurationMs interval_ms, base::DurationMs timeout_ms)
@@ -77,7 +94,8 @@ absl::StatusOr<std::string> HealthProbe::ask() {
     if (!lease.ok()) return lease.status();
     lease_.emplace(*std::move(lease));
   }
-  auto reason = wants_standby_ ? why_no_standby(**lease_, deadline) : ping(**lease_, deadline);
+  auto reason =
+      wants_standby_ ? why_no_standby(**lease_, deadline) : why_commits_wait(**lease_, deadline);
   if (!reason.ok()) lease_.reset();
   return reason;
 }

@@ -4,6 +4,7 @@
 #include <mutex>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <thread>
 
 #include "base/clock.h"
@@ -14,6 +15,11 @@ namespace bookstore::postgres {
 // Why what is sold now would be lost with this server: no synchronous standby confirms it. Empty:
 // one does.
 absl::StatusOr<std::string> why_no_standby(Connection& connection, base::Deadline deadline);
+// The worst of those reasons, which also holds for who wants no standby: the server answers every
+// question and finishes no commit. Empty: it does not wait for one that is missing.
+absl::StatusOr<std::string> why_commits_wait(Connection& connection, base::Deadline deadline);
+// Whether `reason` is one of why_no_standby() with which orders get through all the same.
+bool sells_on_one_server(std::string_view reason);
 
 // Asks the database one small question again and again on a thread of its own, so that /readyz can
 // say why it is not there without waiting for it. Keeps one of the pool's connections for itself,

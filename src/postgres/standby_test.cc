@@ -127,6 +127,28 @@ TEST_F(StandbyTest, TheProbeSaysWhyThereIsOneServerAlone) {
     std::this_thread::yield();
   }
   EXPECT_THAT(reason(), HasSubstr("synchronous_standby_names is empty"));
+  EXPECT_TRUE(sells_on_one_server(reason()));
+}
+
+TEST_F(StandbyTest, WhoNamesOneServerIsNotReadyWhileItWaitsForAnother) {
+  ASSERT_TRUE(servers_.run(kFirst, "CREATE ROLE clerk LOGIN").ok());
+  std::string as_clerk = servers_.conninfo(kFirst);
+  as_clerk.replace(as_clerk.find("//postgres"), 10, "//clerk");
+  Pool pool({as_clerk, 2}, servers_.clock());
+  const HealthProbe probe(pool, /*interval_ms=*/10);
+  const auto reason_once = [&](bool ready) {
+    const base::Deadline noticed = servers_.deadline();
+    while (probe.reason().empty() != ready && !noticed.passed(servers_.clock()))
+      std::this_thread::yield();
+    return probe.reason();
+  };
+  EXPECT_EQ(reason_once(/*ready=*/true), "");
+  ASSERT_TRUE(servers_.kill(kSecond).ok());
+  EXPECT_THAT(reason_once(/*ready=*/false),
+              HasSubstr("ALTER SYSTEM SET synchronous_standby_names"));
+  EXPECT_FALSE(sells_on_one_server(probe.reason()));
+  ASSERT_TRUE(servers_.wait_for_standby(kFirst, false).ok());
+  EXPECT_EQ(reason_once(/*ready=*/true), "");
 }
 
 TEST_F(StandbyTest, SessionsWithAServerThatWritesNoMoreAreThrownAway) {

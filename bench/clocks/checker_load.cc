@@ -111,8 +111,9 @@ void CheckerLoad::begin() {
   const base::Money total = {"EUR", static_cast<int64_t>(500 + random_.below(4'000))};
   const checkout::StepInput input{cart,           lines,           total, order->scope.order_id,
                                   order->attempt, clock_.wall_ms()};
+  // The quick checks go with Init; a million searches for suggestions are another measurement.
   const auto then = [this, order](const auto& reply) {
-    if (reply.ok()) return check(order);
+    if (reply.ok()) return checked(order);
     failed(reply.status());
     ended(1);
   };
@@ -129,28 +130,6 @@ void CheckerLoad::begin() {
     }
     case Kind::kSuggestions:
       return call(suggestions::kInit, checkout::suggestions_init(input, 0), order, then);
-  }
-}
-
-// Those that are quick: a million searches for suggestions are another measurement.
-void CheckerLoad::check(const OrderPtr& order) {
-  const auto fill = [&](auto request) {
-    request.mutable_order()->set_order_id(order->scope.order_id);
-    request.mutable_order()->set_attempt(order->attempt);
-    return request;
-  };
-  const auto then = [this, order](const auto& reply) {
-    if (!reply.ok()) failed(reply.status());
-    checked(order);
-  };
-  switch (kind_) {
-    case Kind::kVerification:
-      return call(verification::kCheckBilling, fill(verification::CheckBillingRequest()), order,
-                  then);
-    case Kind::kFraud:
-      return call(fraud::kScoreOrder, fill(fraud::ScoreOrderRequest()), order, then);
-    case Kind::kSuggestions:
-      return checked(order);
   }
 }
 

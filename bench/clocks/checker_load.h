@@ -42,7 +42,6 @@ class CheckerLoad {
   using List = std::vector<OrderPtr>;
 
   void begin();
-  void check(const OrderPtr& order);
   void checked(const OrderPtr& order);
   void seal(const List& list);
   void clear(const List& list, const std::vector<causality::VectorClock>& finals);

@@ -9,6 +9,7 @@
 #include "json/json.h"
 #include "orchestrator/problems.h"
 #include "orders/operator_view.h"
+#include "postgres/health_probe.h"
 
 namespace bookstore::orchestrator {
 namespace {
@@ -42,6 +43,16 @@ std::string paused_reason(const std::vector<executor_client::MemberStatus>& memb
   return "";
 }
 
+// What somebody should know, though nothing is gone.
+json::Array remarks_json(const process::Readiness::Report& report) {
+  json::Array remarks;
+  for (const process::Readiness::Check& check : report.checks) {
+    if (check.remark || postgres::sells_on_one_server(check.reason))
+      remarks.emplace_back(check.name + ": " + check.reason);
+  }
+  return remarks;
+}
+
 // The services that orders need, but for the executors: they are members of the group.
 json::Array services_json(const process::Readiness::Report& report,
                           const std::vector<executor_client::MemberStatus>& members) {
@@ -51,7 +62,8 @@ json::Array services_json(const process::Readiness::Report& report,
   };
   for (const process::Readiness::Check& check : report.checks) {
     if (!check.remark && check.name != "executor" && check.name != "process") {
-      add(check.name, check.reason, check.required);
+      add(check.name, postgres::sells_on_one_server(check.reason) ? "" : check.reason,
+          check.required);
     }
   }
   add("inventory", paused_reason(members), true);
@@ -173,7 +185,9 @@ std::string PlatformWatch::look(bool with_orders) {
   shop_.leaders.note(members);
   const std::string at = base::format_rfc3339(shop_.clock.wall_ms());
   json::Object cluster = executor_client::to_json(executor_client::report_group(members));
-  cluster["services"] = services_json(readiness_.report(), members);
+  const process::Readiness::Report report = readiness_.report();
+  cluster["services"] = services_json(report, members);
+  cluster["remarks"] = remarks_json(report);
   cluster["at"] = at;
   const std::string before = std::exchange(shape_, shape_of(cluster));
   const bool changed = before != shape_;

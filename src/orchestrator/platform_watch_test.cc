@@ -52,6 +52,11 @@ TEST_F(PlatformWatchTest, TellsAtOnceWhoLeadsAndEachSecondHowOrdersDo) {
   EXPECT_EQ(look()->answer().status, 503) << "the process drains";
 }
 
+TEST_F(PlatformWatchTest, TellsWhatIsWrongThoughNobodyIsGone) {
+  platform_->readiness.remark("failure policy", [] { return "spoiled"; });
+  EXPECT_THAT(look()->events("spoiled"), HasSubstr(R"("remarks":["failure policy: spoiled"])"));
+}
+
 TEST_F(PlatformWatchTest, WhoComesLaterHearsWhatWasSeenBefore) {
   look()->events("event: second");
   const http::Response head = look()->answer();

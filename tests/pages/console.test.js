@@ -39,6 +39,11 @@ test('who dies, who leads since, and what it cost is told', async (t) => {
   assert.match(await page.title(), /^Orders are safe/);
 });
 
+test('what an order does without fraud detection is what the policy in force says', async (t) => {
+  const page = await played(t, '/console/breakers', 'a leader dies');
+  await page.getByText('every order waits for a person.').waitFor();
+});
+
 test('whoever looks back holds the picture', async (t) => {
   const page = await played(t, '/console', 'a leader dies');
   const leads = page.locator('.row.lead b');

@@ -56,13 +56,13 @@ const START = Date.parse('2026-12-19T03:08:00Z');
 
 // Looks a second apart; each names who leads, who is silent and which services are missing.
 function seen(...looks) {
-  return looks.reduce((state, { s, leader = 1, silent = [], missing = [], refused = 0, accepted = 40, ever = true }) => {
+  return looks.reduce((state, { s, leader = 1, silent = [], missing = [], problem = 'no answer', remarks = [], refused = 0, accepted = 40, ever = true }) => {
     const at = new Date(START + 1000 * s).toISOString();
     const members = [1, 2, 3].map((id) => ({ id, address: `m${id}`, term: 1, last: 9, behind: 0, problem: '', sync_p99_ms: 3, role: silent.includes(id) ? 'silent' : id === leader ? 'leader' : 'follower' }));
-    const services = ['payment', 'fraud'].map((name) => ({ name, needed: name === 'payment', problem: missing.includes(name) ? 'no answer' : '' }));
+    const services = ['payment', 'fraud'].map((name) => ({ name, needed: name === 'payment', problem: missing.includes(name) ? problem : '' }));
     const none = { orders: 0, oldest_at: null };
     const waiting = { accepted: { express: none }, needs_attention: none, in_review: none, ever_an_order: ever };
-    const next = reduce(state, { type: 'cluster', data: { at, leader, term: 1, quorum: 2, members, services } });
+    const next = reduce(state, { type: 'cluster', data: { at, leader, term: 1, quorum: 2, members, services, remarks } });
     return reduce(next, { type: 'second', data: { at, over_ms: 1000, accepted, refused, median_ms: 5, p99_ms: 9, waiting } });
   }, nothing);
 }
@@ -76,11 +76,24 @@ test('who is woken, and for what', () => {
   assert.match(verdict({ s: 0, silent: [3] }).todo, /Nothing yet/);
   assert.match(verdict(...seconds(302, { silent: [3] })).todo, /Find out why/);
   assert.equal(verdict({ s: 0, leader: null, silent: [1, 3] }).headline, 'The shop is paused');
-  assert.equal(verdict({ s: 0, missing: ['fraud'] }).level, 'well', 'orders go on without it');
+  assert.equal(verdict({ s: 0, missing: ['fraud'] }).level, 'wait', 'orders go on, but unscored');
   assert.equal(verdict({ s: 0, missing: ['payment'] }).headline, 'Orders wait');
   assert.equal(verdict({ s: 0, missing: ['payment'], accepted: 0, refused: 9 }).headline, 'Nobody can buy');
   assert.match(verdict({ s: 0, accepted: 0, refused: 9 }).todo, /cluster why/, 'all answer, and yet');
   assert.equal(verdict({ s: 0 }, { s: 1, accepted: 0, refused: 1 }).level, 'well', 'one of many');
+});
+
+test('nobody is told to wait for what does not come back by itself', () => {
+  const todo = (problem) => verdict({ s: 0, missing: ['payment'], problem }).todo;
+  assert.match(todo('127.0.0.1:7105 cannot be reached'), /^Nothing yet/);
+  assert.match(todo('127.0.0.1:7105 does not answer'), /kill -9/);
+  assert.match(todo('no order is sent there: an operator has forced the breaker open'), /under Breakers/);
+  assert.match(todo('something new'), /something new/);
+  assert.equal(verdict({ s: 0, remarks: ['failure policy: spoiled'] }).level, 'wait');
+});
+
+test('a closed shop is closed in a second without shoppers, too', () => {
+  assert.equal(verdict({ s: 0, missing: ['payment'], accepted: 0 }).headline, 'Nobody can buy');
 });
 
 test('an election is no alarm until it takes too long', () => {

@@ -132,5 +132,6 @@ export async function playSession(page, play = null) {
   await page.route('**/admin/v1/play', (route) => route.fulfill(play ? { json: play() }
     : { status: 403, json: { code: 'not_for_breaking', title: 'This platform was not started to be broken', detail: 'People may buy here.' } }));
   await page.route('**/admin/v1/breakers', (route) => route.fulfill({ json: { items: [BREAKERS[0], open(BREAKERS[1]), open(BREAKERS[2]), ...BREAKERS.slice(3)] } }));
+  await page.route('**/admin/v1/policy', (route) => route.fulfill({ json: { policy: { calls: { fraud: { checkout: { without_it: 'review' } } } } } }));
   await page.route('**/admin/v1/leaders', (route) => route.fulfill({ json: { items: leaders() } }));
 }

@@ -27,9 +27,15 @@ const STATES = {
 const WITHOUT: Record<string, string> = {
   verification: 'an order is turned away, uncharged.',
   payment: 'an order is turned away, uncharged. An accepted one is charged later, once.',
-  fraud: 'a cheap order is accepted, a dear one waits for a person.',
+  fraud: 'the failure policy decides about an order.',
   suggestions: 'an order goes on without suggestions.',
   executor: 'the others of the group are asked.',
+};
+interface Policy { calls: { fraud: { checkout: { without_it: string } } } }
+const WITHOUT_FRAUD: Record<string, string> = {
+  accept_small: 'a cheap order is accepted, a dear one waits for a person.',
+  review: 'every order waits for a person.',
+  refuse: 'an order is turned away, uncharged.',
 };
 const FORCED: Record<string, string> = { executor: 'no order is taken: no executor is asked.' };
 
@@ -64,9 +70,10 @@ function nameFor({ target, work, name, address }: Breaker, cluster: Cluster | nu
 }
 
 // What becomes of an order meanwhile: as long as another process does the same work, nothing.
-function without({ target, work, name, state }: Breaker, all: Breaker[]): string {
+function without({ target, work, name, state }: Breaker, all: Breaker[], policy?: Policy): string {
   const another = all.some((one) => one.target === target && one.work === work && one.name !== name && STATES[one.state].kind === 'work');
   if (another) return 'another one is asked.';
+  if (policy && target === 'fraud' && work === 'checkout') return WITHOUT_FRAUD[policy.calls.fraud.checkout.without_it];
   return OTHER_WORK[work]?.without ?? (state === 'forced_open' ? FORCED[target] : undefined) ?? WITHOUT[target];
 }
 
@@ -104,7 +111,7 @@ function Force({ breaker: { target, work, name, address, state }, renew }: { bre
   );
 }
 
-function Row({ breaker, all, name, span, renew }: { breaker: Breaker; all: Breaker[]; name: string; span: Span; renew: () => void }) {
+function Row({ breaker, then, name, span, renew }: { breaker: Breaker; then: string; name: string; span: Span; renew: () => void }) {
   const { kind, sign, does } = STATES[breaker.state];
   const trips = breaker.changes.filter(({ state }) => state === 'open').reverse();
   return (
@@ -112,7 +119,7 @@ function Row({ breaker, all, name, span, renew }: { breaker: Breaker; all: Break
       <div className="who"><Sign kind={sign} /><b>{name}</b> <span className="does">{does}</span></div>
       <div className="strip"><Lane span={span} stretches={life(breaker, span)} /></div>
       <div className="facts">{why(breaker, span.to)}</div>
-      <div className="then">{kind === 'gone' ? 'Now ' : 'Without it '}{without(breaker, all)}</div>
+      <div className="then">{kind === 'gone' ? 'Now ' : 'Without it '}{then}</div>
       {trips.length > 0 && <details>
         <summary>{plural(trips.length, 'outage')} in the last hour</summary>
         <ul>{trips.map((trip) => <li key={trip.at}><time>{time(trip.at)}</time> {failed(trip)}. The last said: <code>{trip.last_error || 'nothing, it was only slow'}</code></li>)}</ul>
@@ -125,6 +132,7 @@ function Row({ breaker, all, name, span, renew }: { breaker: Breaker; all: Break
 export function Breakers() {
   const { state: { cluster }, now } = useHeard();
   const [breakers, setBreakers] = useState<Breaker[] | null>(null);
+  const [policy, setPolicy] = useState<Policy>();
   const [error, setError] = useState('');
   const [asked, setAsked] = useState(0);
   const renew = () => setAsked((times) => times + 1);
@@ -132,6 +140,8 @@ export function Breakers() {
     let timer = 0, over = false;
     const look = () => ask<{ items: Breaker[] }>('/admin/v1/breakers')
       .then(({ items }) => { setBreakers(items); setError(''); }, (refused) => setError(said(refused)))
+      .then(() => ask<{ policy: Policy }>('/admin/v1/policy'))
+      .then((answer) => setPolicy(answer.policy), () => setPolicy(undefined))
       .then(() => { if (!over) timer = window.setTimeout(look, LOOK_MS); });
     look();
     return () => { over = true; clearTimeout(timer); };
@@ -143,7 +153,7 @@ export function Breakers() {
       <p>A service that fails is not asked for a while, so that no shopper waits for it. Each orchestrator finds that out for itself; this is the one that serves this page.</p>
       {error && <p role="alert">{error}</p>}
       {breakers && <ul className="breakers">
-        {breakers.map((breaker) => <Row key={`${breaker.target} ${breaker.work} ${breaker.address}`} breaker={breaker} all={breakers} name={nameFor(breaker, cluster)} span={span} renew={renew} />)}
+        {breakers.map((breaker) => <Row key={`${breaker.target} ${breaker.work} ${breaker.address}`} breaker={breaker} then={without(breaker, breakers, policy)} name={nameFor(breaker, cluster)} span={span} renew={renew} />)}
         <li className="row breaker" aria-hidden><div className="strip"><Axis span={span} step={600_000} /></div></li>
       </ul>}
       <Hatching />

@@ -1,7 +1,8 @@
 // The first line of the console: are orders safe, and must somebody get up? Pure.
 // level: well (sleep on) · wait (it mends itself, or has time) · bad (get up) · unknown (this page cannot tell)
+import { IF_IT_HANGS, absence } from './absence';
 import { both, duration, plural, time } from './format';
-import { isGone, leaderOf, nameOf, quorumOf, since, type Seen, type State } from './state';
+import { isGone, leaderOf, nameOf, quorumOf, since, type Seen, type Service, type State } from './state';
 
 export type Level = 'well' | 'wait' | 'bad' | 'unknown';
 export interface Verdict { level: Level; headline: string; trouble: string; because: string; todo: string }
@@ -45,7 +46,7 @@ export function judge(state: State, now: number): Verdict {
     };
   }
 
-  const missed = cluster.services.filter(({ needed, problem }) => needed && problem).map(({ name }) => name);
+  const missed = cluster.services.filter(({ needed, problem }) => needed && problem);
   if (missed.length > 0) return without(missed, second);
 
   // All answer, and yet nobody gets an order through: a breaker that a person has forced, a full disk.
@@ -66,9 +67,12 @@ export function judge(state: State, now: number): Verdict {
     return {
       level: 'wait', headline: 'Orders are safe', trouble: areGone(gone.map(nameOf)),
       because: here === quorum ? `${leads} If one more went, the shop would pause.` : leads,
-      todo: gone_ms < PATIENCE_MS ? 'Nothing yet: it is being started again.' : 'Find out why it stays away: `./bookstore cluster why`',
+      todo: gone_ms < PATIENCE_MS ? `Nothing yet: one that has died is started again. ${IF_IT_HANGS}` : 'Find out why it stays away: `./bookstore cluster why`',
     };
   }
+  const spared = cluster.services.filter(({ problem }) => problem);
+  if (spared.length > 0) return { level: 'wait', headline: 'Orders are safe', because: `${leads} The shop goes on selling; Breakers says how.`, ...missing(spared) };
+  if (cluster.remarks?.length) return { level: 'wait', headline: 'Orders are safe', trouble: 'Not all is well', because: leads, todo: 'Look into this:' };
   const waiting = second?.waiting;
   if (waiting?.ever_an_order === false) {
     return { level: 'well', headline: 'Ready for the first order', trouble: '', because: leads, todo: 'Place one: `./bookstore demo`' };
@@ -83,16 +87,26 @@ const unheard = (heard_at: number, now: number): Verdict => ({
   todo: 'Ask the machines themselves: `./bookstore status`',
 });
 
-// Members are well, but orders need somebody who is not there.
-function without(names: string[], second?: Seen): Verdict {
-  const waiting = Object.values(second?.waiting?.accepted ?? {}).reduce((sum, { orders }) => sum + orders, 0);
-  const closed = second !== undefined && second.refused > second.accepted;
+function missing(services: Service[]): Pick<Verdict, 'trouble' | 'todo'> {
+  const database = services.filter(({ name }) => name === 'postgresql');  // the others fail with it
+  const causes = database.length > 0 ? database : services;
   return {
-    level: closed ? 'bad' : 'wait', headline: closed ? 'Nobody can buy' : 'Orders wait', trouble: areGone(names),
+    trouble: both(causes.map((service) => `${service.name} ${absence(service).is}`)),
+    todo: [...new Set(causes.map((service) => absence(service).todo))].join(' '),
+  };
+}
+
+// Members are well, but orders need somebody who is not there.
+function without(services: Service[], second?: Seen): Verdict {
+  const waiting = Object.values(second?.waiting?.accepted ?? {}).reduce((sum, { orders }) => sum + orders, 0);
+  // Also in a second in which nobody tried. Inventory alone is asked only after an order was accepted.
+  const { accepted = 0, refused = 0 } = second ?? {};
+  const closed = refused > accepted || (accepted === 0 && services.some(({ name }) => name !== 'inventory'));
+  return {
+    level: closed ? 'bad' : 'wait', headline: closed ? 'Nobody can buy' : 'Orders wait', ...missing(services),
     because: [
       waiting > 0 && `${plural(waiting, 'accepted order')} will be executed afterwards, each exactly once.`,
       closed ? 'New orders are turned away, uncharged. No accepted order is lost.' : 'No accepted order is lost, and nobody is charged twice.',
     ].filter(Boolean).join(' '),
-    todo: 'Nothing yet: it is being started again. If it stays away: `./bookstore logs`',
   };
 }

@@ -24,6 +24,7 @@ function Verdict({ state, now }: Heard) {
         <h2>For you to do</h2>
         <p><Say>{todo}</Say></p>
         {level !== 'unknown' && <ul>
+          {state.cluster?.remarks?.map((remark) => <li key={remark}>{remark}</li>)}
           {stuck && stuck.orders > 0 && <li><Link href="/console/orders">{plural(stuck.orders, 'order')} stopped half-way</Link>{stuck.oldest_at && `, the oldest at ${time(stuck.oldest_at)}`}</li>}
           {reviews && reviews.orders > 0 && <li><Link href="/console/orders">{plural(reviews.orders, 'order')} to review</Link></li>}
         </ul>}

@@ -70,8 +70,8 @@ export function judge(state: State, now: number): Verdict {
       todo: gone_ms < PATIENCE_MS ? `Nothing yet: one that has died is started again. ${IF_IT_HANGS}` : 'Find out why it stays away: `./bookstore cluster why`',
     };
   }
-  const spared = cluster.services.filter(({ problem }) => problem);
-  if (spared.length > 0) return { level: 'wait', headline: 'Orders are safe', because: `${leads} The shop goes on selling; Breakers says how.`, ...missing(spared) };
+  const optional = cluster.services.filter(({ problem }) => problem);
+  if (optional.length > 0) return { level: 'wait', headline: 'Orders are safe', because: `${leads} The shop goes on selling; Breakers says how.`, ...missing(optional) };
   if (cluster.remarks?.length) return { level: 'wait', headline: 'Orders are safe', trouble: 'Not all is well', because: leads, todo: 'Look into this:' };
   const waiting = second?.waiting;
   if (waiting?.ever_an_order === false) {

@@ -111,7 +111,7 @@ test('a reload in the middle leads to the order', async (t) => {
 
 test('a reload in the middle, and the order never arrived', async (t) => {
   const { page } = await reloadedWhileBuying(t, (route) => route.fulfill({ status: 404, json: { code: 'no_such_purchase', status: 404, retryable: false } }));
-  await page.getByText('Your order had not arrived when this page was closed. Nothing was charged.').waitFor();
+  await page.getByText('Your order had not arrived when you left the checkout. Nothing was charged.').waitFor();
   assert.equal(await page.getByLabel('Full name').inputValue(), 'Ada Reader');
   assert.equal(await page.getByLabel('Card number').inputValue(), '');
 });
@@ -125,6 +125,8 @@ test('a reload in the middle, and the server cannot tell', async (t) => {
   await page.getByText('You have already bought this cart.').waitFor();
   await page.getByRole('link', { name: 'See the order' }).click();
   assert.equal(await paid(page), order().id);
+  await page.locator('main').getByText('Dune').first().waitFor();  // shown to its customer alone
+  assert.equal((await keptHere(page)).cart, undefined);
 });
 
 test('a declined card brings the books back, and another one buys them', async (t) => {

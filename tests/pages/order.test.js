@@ -66,12 +66,12 @@ test('without a connection the page says since when, and goes on by itself', asy
   await hasHeading(page, 'Thank you. Your order is safe with us.');
   await page.route(`**/v1/orders/${ID}`, (route) => route.abort());
   becomes({ status: 'executing' });  // ends the question that is under way
-  await page.getByText('No connection just now. This is how things stood at').waitFor();
+  await page.getByText('No answer from the shop just now. This is how things stood at').waitFor();
   const order = becomes({ status: 'completed' });
   await page.unroute(`**/v1/orders/${ID}`);
   await play(page, () => order);
   await hasHeading(page, 'Paid, and ready to go out.');
-  assert.equal(await page.getByText('No connection just now.').count(), 0);
+  assert.equal(await page.getByText('No answer from the shop just now.').count(), 0);
 });
 
 test('what came to nothing is put to what is in the cart by now', async (t) => {

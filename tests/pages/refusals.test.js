@@ -171,7 +171,7 @@ test('no connection: the shelf stays, and comes back to life', async (t) => {
   await page.getByText(/\d+ books/).waitFor();
   await page.context().setOffline(true);
   await page.getByLabel('Find a book').fill('whale');
-  await page.getByText('No connection just now. These are the books from before.').waitFor();
+  await page.getByText('No answer from the shop just now. These are the books from before.').waitFor();
   await page.context().setOffline(false);
   await page.getByRole('link', { name: /Moby-Dick/ }).waitFor();
 });

@@ -10,14 +10,15 @@ const SHOP = process.env.BOOKSTORE_URL ?? 'http://localhost:8080';
 const executablePath = process.env.CHROMIUM ?? execFileSync('sh', ['-c', 'command -v chromium'], { encoding: 'utf8' }).trim();
 
 let browser;
-before(async () => { browser = await chromium.launch({ executablePath, args: ['--disable-background-networking'] }); });
+export const launch = (options) => chromium.launch({ executablePath, args: ['--disable-background-networking'], ...options });
+before(async () => { browser = await launch(); });
 after(() => browser.close());
 
 // Somebody who has never been here, or whose browser has `kept` something; `before` gets the page while it
 // is still empty. A page that throws, or that breaks its own Content-Security-Policy, fails the story.
-export async function visit(test, path = '/', { kept, before: prepare, ...options } = {}) {
+export async function visit(test, path = '/', { kept, before: prepare, using = browser, ...options } = {}) {
   const from = `10.${number() % 250}.${number() % 250}.${number() % 250}`;  // the platform believes its own machine
-  const context = await browser.newContext({ baseURL: SHOP, extraHTTPHeaders: { 'X-Forwarded-For': from }, viewport: { width: 1280, height: 900 }, locale: 'en-IE', reducedMotion: 'reduce',
+  const context = await using.newContext({ baseURL: SHOP, extraHTTPHeaders: { 'X-Forwarded-For': from }, viewport: { width: 1280, height: 900 }, locale: 'en-IE', reducedMotion: 'reduce',
     ...kept && { storageState: { cookies: [], origins: [{ origin: new URL(SHOP).origin, localStorage: [{ name: 'bookstore', value: JSON.stringify(kept) }] }] } },
     ...options,
   });

@@ -48,7 +48,7 @@ export class Problem extends Error {
 
 export interface Answer<T> { status: number; body: T; etag: string | null }
 
-const ANSWER_MS = 30_000;  // the server's own deadlines are shorter
+export const ANSWER_MS = 30_000;  // the server's own deadlines are shorter
 
 interface Question { method?: string; headers?: Record<string, string>; body?: unknown; signal?: AbortSignal; waitS?: number }
 

@@ -91,7 +91,7 @@ export function BookPage({ id }: { id: string }) {
     return (
       <main id="main" className="one-book" tabIndex={-1}>
         <div className="about" role="status">
-          <h1>{gone ? 'This book is not here.' : 'No connection just now.'}</h1>
+          <h1>{gone ? 'This book is not here.' : 'No answer from the shop just now.'}</h1>
           <p className="description">{gone ? 'The link may be old, or we no longer sell it.' : 'The book comes as soon as there is one.'}</p>
           {gone && <p><Link className="button" href="/">Find another</Link></p>}
         </div>

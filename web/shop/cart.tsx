@@ -70,7 +70,7 @@ export function CartPage() {
     <main id="main" className="cart" tabIndex={-1}>
       <h1>Cart</h1>
       <div>
-        {lost && <p className="notice wait" role="status"><span>No connection just now.</span> Prices and copies are those from before.</p>}
+        {lost && <p className="notice wait" role="status"><span>No answer from the shop just now.</span> Prices and copies are those from before.</p>}
         <ul className="lines">{shown.map(({ line, out }) => (out ? (
           <li key={line.item.book_id} className="line gone">
             <p>{line.book ? <Title {...line.book} /> : 'The book'} is out of your cart.{' '}

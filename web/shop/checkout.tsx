@@ -3,7 +3,7 @@ import { useRef, type ReactNode } from 'react';
 import { likelyCountry } from './address';
 import { brandOf, digitsOf, expiry, grouped } from './card';
 import { Address, Field, useForm, type Form } from './form';
-import { useKept } from './kept';
+import type { Press } from './kept';
 import { total, useLines, type Line } from './lines';
 import { Covers, Title, money, sum } from './parts';
 import { Link, useTitle } from '../shared/place';
@@ -92,19 +92,36 @@ const Instead = ({ text, link, href }: { text: string; link: string; href: strin
   <Page><div className="empty"><p>{text}</p><Link className="button" href={href}>{link}</Link></div></Page>
 );
 
+const StopTrying = ({ stop }: { stop?: () => void }) => (stop ? <button type="button" className="button second" onClick={stop}>Stop trying</button> : null);
+
+// Of an order that another tab sent, or this one before it was closed: the form here is not what was sent.
+const Awaited = ({ press: { lines, to }, children }: { press: Press; children: ReactNode }) => (
+  <Page>
+    <Summary lines={lines} />
+    <form>
+      <fieldset><legend>Where to</legend><p dir="auto">{to.join(', ')}</p></fieldset>
+      {children}
+    </form>
+  </Page>
+);
+
+const BOUGHT = 'This cart has been bought. Nothing more is to be done.';
+const BOUGHT_EARLIER = 'You have already bought this cart. An earlier try reached us after all, with the books, address and card as they were then. Nothing was ordered a second time.';
+
 export function Checkout() {
   const now = useLines();
-  const { lines, ready, lost } = now;
+  const { ready, lost } = now;
   const form = useForm({ [`${SHIPPING}/country`]: likelyCountry, [`${BILLING}/country`]: likelyCountry });
   const element = useRef<HTMLFormElement>(null);
-  const { said = lost ? notice('lost') : undefined, working, submit, stop, key } = usePurchase(element, form, now);
-  const bought = useKept().placed.find((order) => key && order.key === key);
+  const { said = lost ? notice('lost') : undefined, underWay, fromHere, bought, earlier, submit, stop } = usePurchase(element, form, now);
+  const { lines } = underWay ?? now;
+  const working = underWay !== undefined;
+  const doing = underWay?.stop ? 'Finding out …' : 'Placing your order …';
   useTitle('Check out');
 
-  // By another tab, or by this one before it was closed.
-  if (bought && !working) return <Instead text="This cart has been bought. Nothing more is to be done." link="See the order" href={`/orders/${bought.id}`} />;
-  if (!lines.length && working) return <Page><What said={notice('looking')} left={0} /></Page>;
-  if (!lines.length) return <Instead text="Your cart is empty." link="Find a book" href="/" />;
+  if (bought) return <Instead text={earlier ? BOUGHT_EARLIER : BOUGHT} link="See the order" href={`/orders/${bought.id}`} />;
+  if (underWay && !fromHere) return <Awaited press={underWay}>{said && <What said={said} left={0} />}<StopTrying stop={stop} /></Awaited>;
+  if (!lines.length) return <Instead text={`${said?.what ?? ''} Your cart is empty.`} link="Find a book" href="/" />;
   if (!lines.some(({ quantity }) => quantity > 0)) return <Instead text="Nothing in your cart can be bought right now." link="Find another book" href="/" />;
   return (
     <Page>
@@ -113,8 +130,8 @@ export function Checkout() {
         <WhereTo form={form} locked={working} />
         <WhoPays form={form} locked={working} />
         {said && <What said={said} left={Object.keys(form.wrong).length} />}
-        <button className="button" aria-disabled={working || !ready}>{working ? 'Placing your order …' : `Buy for ${sum(total(lines))}`}</button>
-        {stop && <button type="button" className="button second" onClick={stop}>Stop trying</button>}
+        <button className="button" aria-disabled={working || !ready}>{working ? doing : `Buy for ${sum(total(lines))}`}</button>
+        <StopTrying stop={stop} />
         <p className="small soft">We charge your card once your books are set aside for you, not before.</p>
       </form>
     </Page>

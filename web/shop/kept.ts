@@ -1,17 +1,33 @@
 // What this browser keeps, the same in all its tabs: the cart, what was ordered here, and the token by
 // which the shop knows its customer. Card numbers are never among it.
 import { useSyncExternalStore } from 'react';
-import type { Money } from './api';
+import type { Money, Problem } from './api';
+import type { Line } from './lines';
 
 export interface Item { book_id: string; quantity: number; price?: Money }  // the price that was seen
+
+export type Refusal = Pick<Problem, 'code' | 'errors' | 'orderId'>;
+export type Stop = 'stopped' | 'left' | 'cart_changed' | 'gave_up';
+
+// One press of the button, until it is known what became of it (ADR 53). One tab sends, as it alone has
+// the card; every tab shows it and may stop it.
+export interface Press {
+  id: string;
+  items: Item[];  // the cart as it was: it can be changed meanwhile
+  lines: Line[];  // what of it was ordered, at which prices
+  to: string[];
+  leaseUntil: number;   // so long its tab may send, and no other may say that nothing was bought
+  unanswered: boolean;  // a request has left that may still arrive
+  stop?: Stop;          // why nothing more is sent
+}
 
 // A purchase: what is in the cart, under the key that keeps it from being bought twice. The key stays
 // with these items, in every tab, until their order is completed or cancelled.
 export interface Purchase {
   key: string;
   items: Item[];
-  sentAt?: number;  // the order left this browser then, and no answer has been seen
-  sent?: Item[];    // what was in it: the cart can be changed meanwhile
+  press?: Press;
+  untold?: Refusal & { press: string };  // how the last press ended, until the shopper has seen it; never beside `press`
 }
 
 export interface Placed {
@@ -72,7 +88,7 @@ function subscribe(tell: () => void) {
   };
 }
 
-export const kept = { read, change };
+export const kept = { read, change, subscribe };
 
 // What was there comes back as the answer. What was typed at the checkout goes too.
 export function forget(): Kept {
@@ -93,8 +109,8 @@ const newKey = () => [...crypto.getRandomValues(new Uint8Array(16))].map((byte) 
 function withItems(cart: Purchase | undefined, items: Item[]): Purchase | undefined {
   const left = items.filter((item) => item.quantity > 0);
   // An order may be under way with this key: then it stays, and the server decides what was bought.
-  if (!left.length && !cart?.sentAt) return undefined;
-  return { ...cart, key: cart?.key ?? newKey(), items: left };
+  if (!left.length && !cart?.press) return undefined;
+  return { ...cart, key: cart?.key ?? newKey(), items: left, press: cart?.press && { stop: 'cart_changed', ...cart.press } };
 }
 
 const added = (items: Item[], more: Item) => {
@@ -103,6 +119,8 @@ const added = (items: Item[], more: Item) => {
   return items.map((item) => (item === there ? { ...more, quantity: Math.min(QUANTITY_MAX, item.quantity + more.quantity) } : item));
 };
 
+const changeCart = (how: (cart: Purchase) => Purchase) => change((all) => ({ ...all, cart: all.cart && how(all.cart) }));
+
 export const cart = {
   max: QUANTITY_MAX,
   items: () => read().cart?.items ?? [],
@@ -110,11 +128,22 @@ export const cart = {
   set: (items: Item[]) => change((all) => ({ ...all, cart: withItems(all.cart, items) })),
   add: (book_id: string, price: Money) => cart.set(added(cart.items(), { book_id, quantity: 1, price })),
   putBack: (items: Item[]) => cart.set(items.reduce(added, cart.items())),
-  // Before an order leaves.
-  sending: (now: number) => change((all) => ({ ...all, cart: all.cart && { ...all.cart, sentAt: now, sent: all.cart.items } })),
-  notBought: (key: string) => change((all) => (all.cart?.key === key ? { ...all, cart: { key, items: all.cart.items } } : all)),
   // Nothing was bought under this key, and the server takes no more tries with it.
-  beginAgain: () => change((all) => ({ ...all, cart: all.cart && { key: newKey(), items: all.cart.items } })),
+  beginAgain: () => changeCart(({ items }) => ({ key: newKey(), items })),
+  told: () => changeCart((now) => ({ ...now, untold: undefined })),
+};
+
+// What names a press that is over does nothing: a tab that slept cannot end a later one.
+export const press = {
+  begin(what: Pick<Press, 'lines' | 'to' | 'leaseUntil'>): Press {
+    const begun = { ...what, id: newKey(), items: cart.items(), unanswered: false };
+    changeCart(({ key, items }) => ({ key, items, press: begun }));
+    return begun;
+  },
+  read: (id: string) => (read().cart?.press?.id === id ? read().cart?.press : undefined),
+  note: (id: string, news: Partial<Press>) => changeCart((now) => (now.press?.id === id ? { ...now, press: { ...now.press, ...news } } : now)),
+  stop: (id: string, why: Stop) => press.note(id, { stop: press.read(id)?.stop ?? why }),
+  notBought: (id: string, why: Refusal) => changeCart((now) => (now.press?.id === id ? { key: now.key, items: now.items, untold: { ...why, press: id } } : now)),
 };
 
 // ---- Orders ------------------------------------------------------------------------------------------
@@ -123,11 +152,11 @@ const without = (items: Item[], gone: Item[]) => items.map((item) => (
   { ...item, quantity: item.quantity - (gone.find(({ book_id }) => book_id === item.book_id)?.quantity ?? 0) }));
 
 // An accepted order takes its books and the cart's key along. A second tab may have done so already.
-export function placed(order: { id: string; created_at: string; customer_token?: string }, key: string, to: string[]) {
+export function placed(order: { id: string; created_at: string; customer_token?: string }, key: string, sent: Pick<Placed, 'items' | 'to'>) {
   change((all) => {
-    const items = all.cart?.key === key ? all.cart.sent ?? all.cart.items : undefined;
+    const items = all.cart?.key === key ? sent.items : undefined;
     const known = all.placed.find(({ id }) => id === order.id);
-    const entry = { id: order.id, at: order.created_at, to: known?.to ?? to, key, items: items ?? known?.items, unseen: known ? known.unseen : true };
+    const entry = { id: order.id, at: order.created_at, to: known?.to ?? sent.to, key, items: items ?? known?.items, unseen: known ? known.unseen : true };
     return {
       cart: items ? withItems(undefined, without(all.cart?.items ?? [], items)) : all.cart,
       placed: [entry, ...all.placed.filter(({ id }) => id !== order.id)].slice(0, PLACED_MAX),

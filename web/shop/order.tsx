@@ -132,7 +132,7 @@ function Books({ order }: { order: Order }) {
 
 const Lost = ({ order }: { order?: Order }) => (
   <p className="notice wait" role="status">
-    <span>No connection just now.</span> {order && <>This is how things stood at <time dateTime={order.updated_at}>{time(order.updated_at)}</time>. </>}
+    <span>No answer from the shop just now.</span> {order && <>This is how things stood at <time dateTime={order.updated_at}>{time(order.updated_at)}</time>. </>}
     The order goes on without this page.
   </p>
 );

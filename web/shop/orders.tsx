@@ -1,7 +1,7 @@
 // "My orders": what this browser's customer has bought, the newest first.
 import { useEffect, useState } from 'react';
 import { Problem, ask, askAsCustomer, readBook, type Order, type Status } from './api';
-import { kept } from './kept';
+import { kept, useKept } from './kept';
 import { LOCALE } from '../shared/locale';
 import { Covers, money } from './parts';
 import { Link, useTitle } from '../shared/place';
@@ -69,6 +69,7 @@ function Entry({ order }: { order: Order }) {
 export function Orders() {
   const [page, setPage] = useState<Page>();
   const [lost, setLost] = useState(false);
+  const { cart, placed } = useKept();
   useTitle('Orders');
   const more = (before: Page) => read(before.next_cursor).then((next) => {
     setPage({ ...next, items: [...before.items, ...next.items] });
@@ -82,14 +83,14 @@ export function Orders() {
     });
     first();
     return () => clearTimeout(later);
-  }, []);
+  }, [placed[0]?.id]);
   return (
     <main id="main" className="orders" tabIndex={-1} aria-busy={!page}>
       <h1>Orders</h1>
-      {lost && <p className="notice wait" role="status"><span>No connection just now.</span> Your orders go on without this page.</p>}
+      {lost && <p className="notice wait" role="status"><span>No answer from the shop just now.</span> Your orders go on without this page.</p>}
       {page && page.items.length > 0 && <ul>{page.items.map((order) => <Entry key={order.id} order={order} />)}</ul>}
       {page?.next_cursor && <button className="button second" onClick={() => more(page).catch(() => setLost(true))}>Show older ones</button>}
-      {page && !page.items.length && (
+      {page && !page.items.length && !cart?.press && (
         <div className="empty">
           <p>You have not ordered in this browser, or not for 30 days. The link of an order still shows how it stands.</p>
           <Link className="button" href="/">Find a book</Link>

@@ -58,6 +58,7 @@ export interface Notice { tone: '' | 'good' | 'wait' | 'bad'; what: string; then
 
 const BUSY: Notice = { tone: 'wait', what: 'Many people are buying right now. Nothing was ordered yet.', then: 'We try again every few seconds, as long as you stay on this page.' };
 const HELD_UP: Notice = { ...BUSY, what: 'Our checkout is held up for a moment. Nothing was ordered yet.' };
+const STOPPED: Notice = { tone: '', what: 'We have stopped trying. Nothing was ordered.', then: 'Change what you like. The button below begins anew.' };
 const OTHER: Notice = { tone: 'wait', what: 'Something on our side did not go as planned.', then: 'Press the button once more. You cannot be charged twice.' };
 
 const NOTICES: Record<string, Notice> = {
@@ -70,11 +71,16 @@ const NOTICES: Record<string, Notice> = {
   key_reused: { tone: '', what: 'You have already bought this cart.', then: 'Nothing was ordered a second time.' },
   outcome_unknown: { tone: 'wait', what: 'The connection broke while you were ordering.', then: 'We are finding out whether your order arrived. You cannot be charged twice.' },
   too_many_tries: { tone: 'bad', what: 'This was refused ten times, so we stopped. Nothing was charged.', then: 'Your bank can tell you why. After that, another card and the button below begin anew.' },
-  looking: { tone: '', what: 'We are finding out whether your order arrived.', then: 'This page does not send it again, and goes on when there is an answer.' },
-  stopped: { tone: '', what: 'We have stopped trying. Nothing was ordered.', then: 'Change what you like. The button below begins anew.' },
-  came_back: { tone: '', what: 'Your order had not arrived when this page was closed. Nothing was charged.', then: 'All is as you left it, but for the card: we never keep its number.' },
+  slow: { tone: 'wait', what: 'This takes longer than usual.', then: 'Your order is sent, and we wait for the answer. You cannot be charged twice.' },
+  other_tab: { tone: 'wait', what: 'Another tab is placing this order.', then: 'This page goes on when there is an answer.' },
+  looking: { tone: '', what: 'We are finding out whether your order arrived.', then: 'Nothing more is sent. What had left already may still become an order, and is then charged. This page goes on when we know.' },
+  stopped: STOPPED,
+  cart_changed: { ...STOPPED, then: 'Your cart was changed meanwhile. The button below buys it as it is now.' },
+  gave_up: { ...STOPPED, then: 'It took so long that you may no longer want it. The button below begins anew.' },
+  left: { tone: '', what: 'Your order had not arrived when you left the checkout. Nothing was charged.', then: 'The button below begins anew.' },
+  other_form: { tone: 'wait', what: 'Something in your last try needed another look. Nothing was ordered.', then: 'Fill in the form and press the button: we show you what.' },
   perhaps: { tone: 'wait', what: 'This page was closed while your order was on its way.', then: 'Enter your card once more and press the button: if the order had arrived, you will see it, and you are not charged twice.' },
-  lost: { tone: 'wait', what: 'No connection just now.', then: 'You can go on typing. The button works as soon as there is one.' },
+  lost: { tone: 'wait', what: 'No answer from the shop just now.', then: 'You can go on typing. The button works as soon as there is one.' },
   disk_full: { ...BUSY, what: 'We cannot take orders right now. Nothing was ordered yet.' },
 };
 NOTICES.no_answer = NOTICES.outcome_unknown;  // a proxy's page instead of ours

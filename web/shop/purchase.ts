@@ -1,9 +1,9 @@
 // What happens between the button and the order, as the page shows it.
-import { useEffect, useRef, useState, type RefObject } from 'react';
-import type { FieldError, Order, Problem } from './api';
-import { buy, lookBack } from './buying';
+import { useEffect, useLayoutEffect, useRef, useState, type RefObject } from 'react';
+import type { FieldError } from './api';
+import { buy, isSending, newLease } from './buying';
 import type { Form } from './form';
-import { cart, kept } from './kept';
+import { cart, kept, press, useKept, type Press, type Refusal } from './kept';
 import type { useLines } from './lines';
 import { go } from '../shared/place';
 import { fieldsNotice, notice, type Notice } from './problems';
@@ -14,7 +14,8 @@ export interface Said extends Notice {
   fields?: number;     // so many needed another look
 }
 
-type Refusal = Pick<Problem, 'code' | 'errors'> & { orderId?: string };
+const SLOW_MS = 3000;  // without any answer, before the page says so
+
 const ofBank = ({ code }: FieldError) => code === 'card_declined' || code === 'processing_error';
 
 function saidOf({ code, errors, orderId }: Refusal, elsewhere: FieldError[], fields: number): Said {
@@ -26,16 +27,11 @@ function saidOf({ code, errors, orderId }: Refusal, elsewhere: FieldError[], fie
   };
 }
 
-export function usePurchase(element: RefObject<HTMLFormElement>, form: Form, { lines, ready, renew }: ReturnType<typeof useLines>) {
-  const [said, setSaid] = useState<Said>();
-  const [working, setWorking] = useState(false);
-  const [key, setKey] = useState(cart.key);
-  const open = useRef(true);
-  const sending = useRef<AbortController>();
-  const focus = useRef(false);
+type FormElement = RefObject<HTMLFormElement>;
 
-  const arrived = ({ id }: Order) => { if (open.current) go(`/orders/${id}`, { replace: true }); };
-  const waits = (code: string) => setSaid(notice(code));
+// A refusal as the form shows it: a sentence at each field, and one above the button.
+function useRefusal(element: FormElement, form: Form, renew: () => void) {
+  const [said, setSaid] = useState<Said>();
 
   function refused({ errors, ...rest }: Refusal) {
     const refusal: Refusal = { ...rest, errors: withCard(errors, form.values) };
@@ -44,51 +40,80 @@ export function usePurchase(element: RefObject<HTMLFormElement>, form: Form, { l
     const wrong = sentences(refusal.errors.filter(hasField), form.values);
     if (elsewhere.length) renew();  // prices and copies are no longer what they were
     if (refusal.code === 'too_many_tries') cart.beginAgain();
-    focus.current = true;
     form.setWrong(wrong);
     setSaid(saidOf(refusal, elsewhere, Object.keys(wrong).length));
-    setWorking(false);
   }
 
   // The first wrong field gets the focus; without one, the sentence that says what happened.
   useEffect(() => {
-    if (focus.current) element.current?.querySelector<HTMLElement>('[aria-invalid], .notice')?.focus();
-    focus.current = false;
+    if (said) element.current?.querySelector<HTMLElement>('[aria-invalid], .notice')?.focus();
   }, [said]);
 
-  // The page was closed, or reloaded, while an order was on its way.
+  return { said, refused, forgive: () => setSaid(undefined) };
+}
+
+// The last press of this page's button, and the code of the last answer to it. It ends with the page.
+function useOwnPress() {
+  const [own, setOwn] = useState<{ id: string; heard?: string }>();
   useEffect(() => {
-    open.current = true;
-    const before = kept.read().cart;
-    if (before?.sentAt) {
-      setWorking(true);
-      waits('looking');
-      lookBack(before, whereTo(form.values)).then(arrived, refused);
-    }
+    if (!own) return undefined;
+    const slow = setTimeout(() => setOwn((now) => now && { heard: 'slow', ...now }), SLOW_MS);
     return () => {
-      open.current = false;
-      sending.current?.abort();
+      clearTimeout(slow);
+      press.stop(own.id, 'left');
     };
-  }, []);
+  }, [own?.id]);
+
+  function begin(key: string, { values }: Form, lines: Press['lines']) {
+    const begun = press.begin({ lines, to: whereTo(values), leaseUntil: newLease() });
+    const { id } = begun;
+    setOwn({ id });
+    buy(key, begun, request(values, lines), (heard) => setOwn((now) => (now?.id === id ? { id, heard } : now)));
+  }
+  return { ...own, begin };
+}
+
+// What was wrong with another page's form says nothing of the fields of this one.
+const withoutFields = ({ code, ...rest }: Refusal): Refusal => ({ ...rest, code: code === 'validation_failed' ? 'other_form' : code, errors: [] });
+
+function waitingFor(now: Press, own: { id?: string; heard?: string }): Said | undefined {
+  if (!isSending(now)) return notice('looking');
+  if (now.id !== own.id) return notice('other_tab');
+  return own.heard ? notice(own.heard) : undefined;
+}
+
+export function usePurchase(element: FormElement, form: Form, { lines, ready, renew }: ReturnType<typeof useLines>) {
+  const { cart: purchase, placed } = useKept();
+  const { press: underWay, untold } = purchase ?? {};
+  const { said, refused, forgive } = useRefusal(element, form, renew);
+  const own = useOwnPress();
+  const found = purchase ? undefined : placed.find(({ unseen }) => unseen);  // while this page was being loaded
+  const [cameToWait] = useState(Boolean(underWay ?? found));
+  const key = useRef((purchase ?? found)?.key);  // outlives the cart, to find its order
+  if (underWay) key.current = purchase?.key;
+  const bought = placed.find((order) => key.current && order.key === key.current);
+  const earlier = own.heard === 'key_reused';
+  const goesOn = bought !== undefined && !earlier && (cameToWait || own.id !== undefined);
+
+  useLayoutEffect(() => { if (goesOn) go(`/orders/${bought.id}`, { replace: true }); }, [goesOn]);
+  useEffect(() => { if (underWay) forgive(); }, [underWay?.id]);
+  useLayoutEffect(() => { if (untold) refused(untold.press === own.id ? untold : withoutFields(untold)); }, [untold?.press]);
+  useEffect(() => cart.told, []);
 
   function submit() {
-    const now = cart.key();
-    if (working || !ready || !now || !element.current) return;  // a double click buys once
+    const now = kept.read().cart;
+    if (!now || now.press || !ready || !element.current) return;  // a double click buys once
     const errors = foundHere(element.current.elements, form.values);
     if (errors.length) return refused({ code: 'validation_failed', errors });
-    setSaid(undefined);
-    setWorking(true);
-    setKey(now);
     element.current.querySelector('button')?.focus();  // a field that is locked would lose it
-    sending.current = new AbortController();
-    buy(now, request(form.values, lines), whereTo(form.values), waits, sending.current.signal).then(arrived, refused);
+    own.begin(now.key, form, lines);
   }
 
-  function stop() {
-    sending.current?.abort();
-    waits('looking');
-  }
-
-  const triesAgain = working && said !== undefined && said !== notice('looking');
-  return { said, working, submit, key, stop: triesAgain ? stop : undefined };
+  const waits = underWay && waitingFor(underWay, own);
+  return {
+    submit, underWay, bought, earlier,
+    said: underWay ? waits : said,
+    fromHere: underWay?.id === own.id,
+    stop: waits && isSending(underWay) ? () => press.stop(underWay.id, 'stopped') : undefined,
+  };
 }

@@ -65,7 +65,7 @@ function Line({ page, lost, onEnter, ...asking }: Asking & { page?: BookPage; lo
       <input type="search" id={id} name="q" placeholder="Title, author, ISBN" maxLength={200} autoComplete="off" autoCapitalize="off"
         spellCheck={false} enterKeyHint="search" value={typed} onChange={({ target }) => setTyped(target.value)} />
       <p className="small">
-        <span role="status">{lost ? `No connection just now.${page ? ' These are the books from before.' : ''}` : count}</span>
+        <span role="status">{lost ? `No answer from the shop just now.${page ? ' These are the books from before.' : ''}` : count}</span>
         <Chosen {...asking} />
       </p>
     </form>

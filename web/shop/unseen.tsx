@@ -1,19 +1,28 @@
-// An order that went on after the shopper had left the checkout. Who is not told of it buys again.
+// What became of an order while the shopper was not at the checkout. Who is not told buys again, or waits
+// for books that never come.
 import { useEffect } from 'react';
+import { isSending, lookBack } from './buying';
 import { seen, useKept } from './kept';
 import { Link, type Place } from '../shared/place';
 
-const Told = ({ what, link, href }: { what: string; link: string; href: string }) => (
+const CHECKOUT = '/cart/checkout';
+
+const Told = ({ what, link, href = CHECKOUT }: { what: string; link: string; href?: string }) => (
   <aside className="meanwhile" aria-label="Your order"><p className="notice wait" role="alert"><span>{what}</span> <Link href={href}>{link}</Link></p></aside>
 );
 
 export function Unseen({ path }: Place) {
   const { cart, placed } = useKept();
+  useEffect(() => { if (cart?.press) lookBack(cart.key, cart.press.id); }, [cart?.press?.id]);
   const unseen = placed.filter((order) => order.unseen);
   const shown = unseen.find(({ id }) => path === `/orders/${id}`);
   useEffect(() => { if (shown) seen(shown.id); }, [shown]);
   const order = unseen.find((one) => one !== shown);
   if (order) return <Told what="Your order reached us after you had left the checkout." link="See what you ordered" href={`/orders/${order.id}`} />;
-  if (!cart?.sentAt || path === '/cart/checkout') return null;
-  return <Told what="An order of yours has had no answer yet." link="See what became of it" href="/cart/checkout" />;
+  if (path === CHECKOUT) return null;
+  if (isSending(cart?.press)) return <Told what="Another tab is placing your order." link="See it, or stop it" />;
+  if (cart?.press) return <Told what="An order of yours has had no answer yet." link="See what was sent" />;
+  if (!cart?.untold) return null;
+  if (['perhaps', 'key_reused'].includes(cart.untold.code)) return <Told what="Your order may have reached us." link="Find out" />;
+  return <Told what="Your order was not placed, and nothing was charged." link="See why" />;
 }

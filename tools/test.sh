@@ -69,14 +69,16 @@ run_tests() {
 }
 
 run_suites() {
-  local suite
+  local suite started
   for suite in "$@"; do
     suites | grep -q "^$suite " || die "there is no suite '$suite'; './bookstore test --list' has them"
   done
   provide_packages
   for suite in "$@"; do
     say "suite $suite"
+    started=$SECONDS
     "suite_${suite//-/_}"
+    say "suite $suite took $((SECONDS - started)) s, its build included"
   done
   printf '%d passed, %d failed\n' "$PASSED" "$FAILED"
   ((FAILED == 0 && PASSED > 0))

@@ -78,7 +78,9 @@ class Runner::Impl {
 
   std::string complaint() const {
     if (now_ms() >= complains_until_ms_) return "";
-    return "more come than can be worked off, and some hear 'overloaded'";
+    return "more come than can be worked off, and some hear 'overloaded' and are not "
+           "charged; nothing needs a restart. If it lasts, see whether a service or the disk has "
+           "become slow, else add processors (docs/several-machines.md)";
   }
 
   void start_workers() {

@@ -59,8 +59,14 @@ Dependencies::Dependencies(std::vector<Service> services, process::Readiness& re
       probed->checks.push_back(std::make_unique<rpc::HealthCheck>(service.name, address, clock));
     }
     services_.push_back(probed);
+    const auto reason = [probed, by_policy = service.required_now] {
+      std::string why = probed->current();
+      if (!why.empty() && by_policy && by_policy())
+        why += "; without it the failure policy refuses every order (`without_it`)";
+      return why;
+    };
     readiness.ask(
-        service.name, [probed] { return probed->current(); },
+        service.name, reason,
         service.required_now ? service.required_now
                              : [always = service.required] { return always; });
     probed->show_each = service.show_each && service.addresses.size() > 1;

@@ -134,6 +134,8 @@ TEST(Dependencies, FraudDetectionIsRequiredWhereThePolicySellsNothingWithoutIt) 
   EXPECT_TRUE(eventually(clock, [&] { return readiness.report().ready; }));
   policies.use({.without_fraud = resilience::WithoutFraud::kRefuse});
   EXPECT_FALSE(readiness.report().ready);
+  for (const auto& each : readiness.report().checks)
+    EXPECT_EQ(each.reason.ends_with("(`without_it`)"), each.name == "fraud") << each.reason;
   policies.use(*before);
 }
 

@@ -35,6 +35,15 @@ std::string text_of(const json::Value* value) {
   return value != nullptr && value->is_string() ? std::string(value->get_string()) : std::string();
 }
 
+// An earlier version did not say. Its private database is known by the folder of its socket.
+bool names_outside_database(const json::Object& file) {
+  if (const json::Value* said = file.if_contains("database_is_outside")) return *said == true;
+  const std::string url = text_of(file.if_contains("database"));
+  const bool is_private = url.starts_with("postgresql://bookstore@/bookstore?host=") &&
+                          url.find("/bookstore-") != std::string::npos;
+  return !url.empty() && !is_private;
+}
+
 }  // namespace
 
 int Endpoints::instances_of(std::string_view service) const {
@@ -107,7 +116,7 @@ absl::Status write_endpoints(const std::filesystem::path& path, const Endpoints&
                         {"services", services}};
   if (!endpoints.certificates.empty()) document["certificates"] = endpoints.certificates;
   if (!endpoints.failure_policy.empty()) document["failure_policy"] = endpoints.failure_policy;
-  if (endpoints.database_is_outside) document["database_is_outside"] = true;
+  document["database_is_outside"] = endpoints.database_is_outside;
   document["options"] = json::Array(endpoints.options.begin(), endpoints.options.end());
   return write_file(path, json::write(document) + "\n", 0600);
 }
@@ -119,7 +128,7 @@ absl::StatusOr<Endpoints> read_endpoints(const std::filesystem::path& path) {
   const json::Object& object = document->get_object();
   Endpoints endpoints{.http_port = port_of(object.if_contains("http")),
                       .database = text_of(object.if_contains("database")),
-                      .database_is_outside = object.contains("database_is_outside"),
+                      .database_is_outside = names_outside_database(object),
                       .key_file = text_of(object.if_contains("key_file")),
                       .admin_token_file = text_of(object.if_contains("admin_token_file")),
                       .certificates = text_of(object.if_contains("certificates")),

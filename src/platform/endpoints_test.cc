@@ -5,7 +5,9 @@
 #include <algorithm>
 
 #include "base/clock.h"
+#include "json/json.h"
 #include "platform/services.h"
+#include "platform/state_dir.h"
 
 namespace bookstore::platform {
 namespace {
@@ -28,6 +30,20 @@ Endpoints several(int orchestrators) {
           .precision = "int8",
           .grpc = default_ports(),
           .options = {"--tls", "--checkers 2"}};
+}
+
+TEST_F(EndpointsFile, OfAnEarlierVersionStillLeadsToTheShopsDatabase) {
+  for (const auto& [url, outside] :
+       {std::pair{"postgresql://bookstore@/bookstore?host=/run/bookstore-0123456789ab", false},
+        {"postgresql://bookstore@/bookstore?host=/run/postgresql", true},
+        {"postgresql://db1,db2/shop", true}}) {
+    ASSERT_TRUE(write_endpoints(path_, several(1)).ok());
+    json::Object earlier = json::parse(*read_file(path_))->as_object();
+    earlier.erase("database_is_outside");
+    earlier["database"] = url;
+    ASSERT_TRUE(write_file(path_, json::write(earlier), 0600).ok());
+    EXPECT_EQ(read_endpoints(path_)->database_is_outside, outside) << url;
+  }
 }
 
 TEST_F(EndpointsFile, BringsBackWhatWasWritten) {

@@ -289,8 +289,10 @@ absl::Status provide_vector_extension(const std::string& conninfo, const base::C
   BOOKSTORE_ASSIGN_OR_RETURN(auto server, postgres::Connection::open(conninfo, clock, deadline));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto before, server->query(kVectorVersion, {}, deadline));
   if (before.empty()) {
-    BOOKSTORE_RETURN_IF_ERROR(base::annotate(server->run("CREATE EXTENSION vector", deadline),
-                                             "the database needs pgvector"));
+    BOOKSTORE_RETURN_IF_ERROR(base::annotate(
+        server->run("CREATE EXTENSION vector", deadline),
+        "the database needs pgvector: install it on its server, and as a superuser say "
+        "CREATE EXTENSION vector in this database"));
   }
   BOOKSTORE_ASSIGN_OR_RETURN(const auto available, server->query(kVectorAvailable, {}, deadline));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto version, server->query(kVectorVersion, {}, deadline));
@@ -307,14 +309,14 @@ absl::Status check_standby(const std::string& conninfo, const base::Clock& clock
                            base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(auto connection,
                              postgres::Connection::open(conninfo, clock, deadline));
-  const auto why = postgres::names_several_servers(conninfo) ? postgres::why_no_standby
-                                                             : postgres::why_commits_wait;
+  const bool several = postgres::names_several_servers(conninfo);
+  const auto why = several ? postgres::why_no_standby : postgres::why_commits_wait;
   BOOKSTORE_ASSIGN_OR_RETURN(std::string reason, why(*connection, deadline));
   if (reason.empty()) return absl::OkStatus();
-  if (postgres::sells_on_one_server(reason))
+  if (several)
     reason +=
-        "; to start all the same, name that server alone in --database, and both again when there "
-        "is a standby";
+        ". A start without a standby must name the primary alone in --database; name both "
+        "again when there is one";
   return absl::FailedPreconditionError(reason);
 }
 

@@ -84,6 +84,10 @@ class Candidate {
 
   bool open() const { return state_ == State::kOpen; }
   bool pending() const { return state_ == State::kConnecting || state_ == State::kAsked; }
+  bool is_standby() const {
+    const char* const says = PQparameterStatus(connection_.get(), "in_hot_standby");
+    return says != nullptr && std::string_view(says) == "on";
+  }
   uint32_t timeline() const { return timeline_; }
   void refuse(std::string why) {
     state_ = State::kRefused;
@@ -200,8 +204,14 @@ absl::Status nobody(const std::vector<Candidate>& candidates) {
     if (candidate.pending()) continue;
     absl::StrAppend(&reasons, reasons.empty() ? "" : "; ", candidate.why());
   }
-  if (!any_pending(candidates)) return absl::UnavailableError("database: " + reasons);
-  absl::StrAppend(&reasons, reasons.empty() ? "" : "; ", "no connection within the deadline");
+  if (any_pending(candidates))
+    absl::StrAppend(&reasons, reasons.empty() ? "" : "; ", "no connection within the deadline");
+  if (std::ranges::any_of(candidates, &Candidate::is_standby)) {
+    reasons =
+        "only a standby answers: bring the primary back, or make sure that it stays off and "
+        "promote the standby (docs/database-standby.md); " +
+        reasons;
+  }
   return absl::UnavailableError("database: " + reasons);
 }
 

@@ -29,7 +29,8 @@ std::string read_waiting(const Row& row) {
   if (row.int64(row.boolean("may_see") ? "synchronous" : "attached") > 0) return "";
   return absl::StrCat(
       "no_standby: none of synchronous_standby_names (", row.text("names"),
-      ") is attached, and every commit waits for one; bring it back, or sell without it: "
+      ") is attached, and every commit waits for one; bring it back, or sell without it, as a "
+      "superuser at the primary: "
       "ALTER SYSTEM SET synchronous_standby_names = '', then SELECT pg_reload_conf()");
 }
 

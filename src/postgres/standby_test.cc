@@ -151,6 +151,13 @@ TEST_F(StandbyTest, WhoNamesOneServerIsNotReadyWhileItWaitsForAnother) {
   EXPECT_EQ(reason_once(/*ready=*/true), "");
 }
 
+TEST_F(StandbyTest, AStandbyThatNobodyHasPromotedIsNamedAsThat) {
+  ASSERT_TRUE(servers_.kill(kFirst).ok());
+  EXPECT_THAT(leads_to(), HasSubstr("only a standby answers"));
+  ASSERT_TRUE(servers_.kill(kSecond).ok());
+  EXPECT_THAT(leads_to(), ::testing::Not(HasSubstr("promote")));
+}
+
 TEST_F(StandbyTest, SessionsWithAServerThatWritesNoMoreAreThrownAway) {
   ASSERT_TRUE(servers_.wait_for_standby(kFirst, false).ok());
   Pool pool({servers_.conninfo(), 3}, servers_.clock());

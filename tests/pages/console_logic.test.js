@@ -96,6 +96,13 @@ test('a closed shop is closed in a second without shoppers, too', () => {
   assert.equal(verdict({ s: 0, missing: ['payment'], accepted: 0 }).headline, 'Nobody can buy');
 });
 
+test('the refusals of an outage are no alarm once it is over', () => {
+  const closed = { accepted: 0, refused: 3 };
+  const over = [{ s: 0, missing: ['payment'], ...closed }, { s: 1, ...closed }];
+  assert.equal(verdict(...over, { s: 2, accepted: 0 }).level, 'well');
+  assert.equal(verdict(...over, { s: 2, ...closed }).level, 'bad');
+});
+
 test('an election is no alarm until it takes too long', () => {
   const vacant = [{ s: 0 }, ...seconds(9, { leader: null }).slice(1)];
   assert.equal(verdict(...vacant.slice(0, 3)).headline, 'Choosing a new leader');
@@ -120,7 +127,8 @@ test('a change of leader is one story, not two', () => {
 test('who goes and comes back is told with how long it was away', () => {
   assert.deepEqual(told({ s: 0 }, { s: 1, silent: [3] }, { s: 2, silent: [3] }, { s: 4 }),
     ['executor-3 stopped answering. It did not lead, so nothing paused.', 'executor-3 is back after 3.0 s.']);
-  assert.deepEqual(told({ s: 0 }, { s: 1, missing: ['payment'] }), ['payment is gone: no answer.']);
+  assert.deepEqual(told({ s: 0 }, { s: 1, missing: ['payment'], problem: 'it cannot be reached' }), ['payment is gone: it cannot be reached.']);
+  assert.match(told({ s: 0 }, { s: 1, missing: ['payment'], problem: 'an operator has forced the breaker open' })[0], /^payment is switched off/);
 });
 
 test('what nobody saw is not told, and what is heard twice counts once', () => {

@@ -4,7 +4,7 @@ import type { Service } from './state';
 export const IF_IT_HANGS = 'One that hangs is not started again: `./bookstore status` has its pid, and after `kill -9` it comes back.';
 
 // By the words of /readyz. What is not known here is quoted.
-export function absence({ name, problem }: Service): { is: string; todo: string } {
+export function absence({ name, problem }: Pick<Service, 'name' | 'problem'>): { is: string; todo: string } {
   if (problem.includes('forced the breaker open')) return { is: 'is switched off', todo: `A person said that ${name} is not to be asked. End that under Breakers.` };
   if (problem.startsWith('no_standby')) return { is: 'waits for its standby', todo: `${name} says: \`${problem}\`` };
   if (name === 'postgresql') return { is: 'is gone', todo: `Look at the database if this lasts: \`${problem}\`` };

@@ -14,6 +14,14 @@ export const LATE = 100;      // entries; who is further behind would be slow to
 
 const areGone = (names: string[]) => `${both(names)} ${names.length === 1 ? 'is' : 'are'} gone`;
 
+const isMissed = ({ needed, problem }: Service) => needed && problem !== '';
+
+// Refusals during an outage, and in the second in which it ended, say nothing of now.
+function sinceAllAnswer(seconds: Seen[]): Seen[] {
+  const outage = seconds.findLastIndex(({ cluster }) => !leaderOf(cluster) || cluster.services.some(isMissed));
+  return outage < 0 ? seconds : seconds.slice(outage + 2);
+}
+
 export function judge(state: State, now: number): Verdict {
   const { heard_at, cluster } = state;
   if (!cluster) return { level: 'unknown', headline: 'Asking the cluster', trouble: '', because: 'No answer yet.', todo: 'Wait.' };
@@ -46,11 +54,11 @@ export function judge(state: State, now: number): Verdict {
     };
   }
 
-  const missed = cluster.services.filter(({ needed, problem }) => needed && problem);
+  const missed = cluster.services.filter(isMissed);
   if (missed.length > 0) return without(missed, second);
 
   // All answer, and yet nobody gets an order through: a breaker that a person has forced, a full disk.
-  const lately = state.seconds.slice(-TURNED_AWAY_S);
+  const lately = sinceAllAnswer(state.seconds.slice(-TURNED_AWAY_S - 2)).slice(-TURNED_AWAY_S);
   const total = (which: 'accepted' | 'refused') => lately.reduce((sum, each) => sum + each[which], 0);
   if (total('refused') > 0 && total('accepted') === 0) {
     return {
@@ -105,6 +113,7 @@ function without(services: Service[], second?: Seen): Verdict {
   return {
     level: closed ? 'bad' : 'wait', headline: closed ? 'Nobody can buy' : 'Orders wait', ...missing(services),
     because: [
+      services.some(({ name }) => name === 'fraud') && 'The failure policy says that nothing is sold without fraud detection.',
       waiting > 0 && `${plural(waiting, 'accepted order')} will be executed afterwards, each exactly once.`,
       closed ? 'New orders are turned away, uncharged. No accepted order is lost.' : 'No accepted order is lost, and nobody is charged twice.',
     ].filter(Boolean).join(' '),

@@ -1,4 +1,5 @@
 // What has happened between two looks at the platform, and how one would tell it to a colleague. Pure.
+import { absence } from './absence';
 import { both, count, duration } from './format';
 import { isGone, leaderOf, nameOf, quorumOf, since, type Cluster, type State } from './state';
 
@@ -49,7 +50,7 @@ export function tell(news: News, refused: number): string {
     case 'no_leader':
       return `${both(news.silent)} ${news.silent.length === 1 ? 'is' : 'are'} gone. Who is left cannot decide alone, so the shop pauses.`;
     case 'gone':
-      return news.member ? `${news.name} stopped answering. It did not lead, so nothing paused.` : `${news.name} is gone: ${news.problem}.`;
+      return news.member ? `${news.name} stopped answering. It did not lead, so nothing paused.` : `${news.name} ${absence(news).is}: ${news.problem}.`;
     case 'back':
       return `${news.name} is back after ${duration(news.away_ms)}${news.behind > 2 ? ` and fetches the ${count(news.behind)} entries that it missed` : ''}.`;
   }

@@ -1,10 +1,11 @@
 // The cluster and its orders as rows on one time axis.
 import type { ReactNode } from 'react';
+import { absence } from './absence';
 import { count, duration } from './format';
 import { LATE } from './judge';
 import { Sign } from './parts';
 import { Curve, Lane, ceiling, type Line, type Span } from './picture';
-import { isGone, nameOf, type Member, type Seen, type State } from './state';
+import { isGone, nameOf, type Member, type Seen, type Service, type State } from './state';
 
 interface RowProps { kind?: string; who: ReactNode; scale?: string[]; facts?: ReactNode; children: ReactNode }
 const Row = ({ kind = '', who, scale = [], facts, children }: RowProps) => (
@@ -48,11 +49,12 @@ function MemberRow({ span, second, member, lanes }: { span: Span; second: Seen; 
 }
 
 // Of the other processes only those are shown that were away.
-function ServiceRow({ span, second, name, lanes }: { span: Span; second: Seen; name: string; lanes: Lanes }) {
+function ServiceRow({ span, second, service, lanes }: { span: Span; second: Seen; service: Service; lanes: Lanes }) {
+  const { name } = service;
   const stretch = stretchAt(lanes, name, second.at) ?? lanes[name][0];
   const gone = stretch.kind === 'gone';
   return (
-    <Row kind={gone ? 'gone' : ''} who={<><Sign kind={gone ? 'bad' : 'well'} /><b>{name}</b>{gone ? ' is gone' : ' is back'}</>}
+    <Row kind={gone ? 'gone' : ''} who={<><Sign kind={gone ? 'bad' : 'well'} /><b>{name}</b> {gone ? absence(service).is : 'is back'}</>}
       facts={`for ${stretch.guessed ? 'at least ' : ''}${duration(Math.max(0, second.at - stretch.from))}`}>
       <Lane span={span} stretches={lanes[name]} />
     </Row>
@@ -108,7 +110,7 @@ export function Rows({ span, state: { seconds, lanes }, second }: { span: Span; 
   return (
     <ul>
       {second.cluster.members.map((member) => <MemberRow key={member.address} {...{ span, second, member, lanes }} />)}
-      {second.cluster.services.filter(wasAway).map(({ name }) => <ServiceRow key={name} {...{ span, second, name, lanes }} />)}
+      {second.cluster.services.filter(wasAway).map((service) => <ServiceRow key={service.name} {...{ span, second, service, lanes }} />)}
       <OrdersRow {...all} />
       <AnswerRow {...all} />
       <QueueRows {...all} />

@@ -81,3 +81,11 @@ test('what came to nothing is put to what is in the cart by now', async (t) => {
   const { cart } = await keptHere(page);
   assert.deepEqual(cart, { key: 'another key of its own', items: [{ book_id: 'bk_0267', quantity: 2 }, { book_id: 'bk_0094', quantity: 1 }] });
 });
+
+test('what was ordered again meanwhile does not come back into the cart', async (t) => {
+  const items = [{ book_id: 'bk_0267', quantity: 1 }, { book_id: 'bk_0094', quantity: 1 }];
+  const later = { id: 'ord_later', at: MINE.placed[0].at, key: 'its own', books: ['bk_0267'] };
+  const { page } = await follow(t, { status: 'rejected' }, { placed: [later, { ...MINE.placed[0], items }] });
+  await hasHeading(page, 'We could not take this order.');
+  assert.deepEqual((await keptHere(page)).cart.items, items.slice(1));
+});

@@ -19,8 +19,8 @@ async function heldUp(t, at) {
 }
 
 // The order has left the browser, and reaches the shop at `arrive()`.
-async function onItsWay(t) {
-  const page = await toCheckout(t);
+async function onItsWay(t, fields) {
+  const page = await toCheckout(t, { fields });
   let leave;
   const left = new Promise((resolve) => { leave = resolve; });
   await page.route('**/v1/checkout', (route) => (route.request().method() === 'GET' ? route.continue() : leave(route)));
@@ -196,4 +196,29 @@ test('the refusal of the first card is not taken for that of the second', async 
   await heldUp(t, page);
   await stop(page);
   await stopped(page);
+});
+
+test('a bank that says no is heard on any page, and its order knows when it was made up for', async (t) => {
+  const { page, arrive } = await onItsWay(t, { 'Card number': newCard(DECLINED) });
+  await toCart(page);
+  await arrive();
+  await page.getByText('Your order did not work out, and nothing was charged for it.').waitFor();
+  assert.equal(await page.getByLabel('Copies of Dune').inputValue(), '1');
+  await page.unroute('**/v1/checkout');
+  await page.getByRole('link', { name: 'Check out' }).click();
+  await fillIn(page, { 'Card number': newCard(), 'Valid until': '1230', 'Security code': '123' });
+  await buy(page).click();
+  await hasHeading(page, 'Paid, and ready to go out.');
+  await page.getByText('An earlier order did not work out').waitFor();
+  await page.getByRole('link', { name: 'See why' }).click();
+  await page.getByText('You have ordered these books again since.').waitFor();
+  assert.doesNotMatch(await page.locator('main').innerText(), /back in the cart|another card/);
+});
+
+test('a slip in a form that was left is not called a fault of the shop', async (t) => {
+  const { page, arrive } = await onItsWay(t, { 'Card number': '4242424242424241' });
+  await toCart(page);
+  await arrive();
+  await page.getByRole('link', { name: 'See why' }).click();
+  await page.getByText('Something about the card was not right.').waitFor();
 });

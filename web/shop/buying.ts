@@ -1,12 +1,13 @@
 // One purchase, from the press of the button to an order (ADR 53): it is sent while the shopper wants it and
 // nobody has decided, always under the cart's key, so that it buys once however often it is sent.
 import { ANSWER_MS, Problem, ask, askAsCustomer, type Order } from './api';
-import { kept, placed, press, type Press, type Refusal } from './kept';
+import { cameToNothing, kept, placed, press, settle, type Press, type Refusal } from './kept';
 
 const WAIT_MAX_MS = 10_000;
 const LEASE_MS = ANSWER_MS + WAIT_MAX_MS + 5000;  // from one request to the next
 const WANTED_MS = 600_000;  // who pressed the button longer ago may have bought elsewhere
 const LOOK_MS = 1000;
+const LOOK_MAX_MS = 60_000;
 const DENIALS = 5;  // a question can overtake its order, so "nothing here" must be said so often in a row
 
 // For `ms`, or until a change in any tab makes `over` true.
@@ -22,7 +23,7 @@ const pause = (ms: number, over: () => boolean) => new Promise<void>((resolve) =
 const backoffMs = ({ retryAfterMs }: Problem, tries: number) => Math.min(WAIT_MAX_MS, retryAfterMs * 1.5 ** tries);
 
 // A Problem, also of a call that came to no answer: then nobody knows what became of it.
-const problemOf = (reason: unknown) => (reason instanceof Problem ? reason : new Problem(0, 'outcome_unknown', [], true));
+const problemOf = (reason: unknown) => (reason instanceof Problem ? reason : new Problem(0, 'no_answer', [], true));
 const askAbout = (key: string) => ask<Order>('/v1/checkout', { headers: { 'Idempotency-Key': key } }).then(({ body }) => body, problemOf);
 
 export const newLease = () => Date.now() + LEASE_MS;
@@ -41,7 +42,7 @@ async function send(key: string, id: string, form: object, tell: (code: string) 
     press.note(id, { leaseUntil: newLease(), unanswered: true });
     const answer = await askAsCustomer<Order>('/v1/checkout', { method: 'POST', headers: { 'Idempotency-Key': key }, body: form }).then(({ body }) => body, problemOf);
     if (!(answer instanceof Problem && answer.retryable)) return answer;
-    unanswered ||= answer.status === 0 || answer.code === 'no_answer';
+    unanswered ||= answer.code === 'no_answer';
     press.note(id, { unanswered });
     tell(answer.code);
     await pause(backoffMs(answer, tries), over);
@@ -88,7 +89,7 @@ function endOf({ stop = 'left', unanswered }: Press, { status, code, errors }: P
 }
 
 // An order that came to nothing has given its key back, and says nothing of a later press.
-const isEarlier = ({ id, status }: Order) => ['failed', 'rejected'].includes(status) && kept.read().placed.some((order) => order.id === id && !order.key);
+const isEarlier = (order: Order) => cameToNothing(order) && kept.read().placed.some(({ id, key }) => id === order.id && !key);
 
 // Finds out what became of a press once no tab sends it, and keeps that. Asking buys nothing. Ends when any
 // tab knows; as long as the shop does not answer it asks on, less and less often.
@@ -106,5 +107,16 @@ export async function lookBack(key: string, id: string): Promise<void> {
     denials = problem.retryable ? 0 : denials + 1;
     if (denials >= (now.unanswered ? DENIALS : 1)) return press.notBought(id, endOf(now, problem));
     await pause(problem.retryable ? backoffMs(problem, tries++) : LOOK_MS, known);
+  }
+}
+
+// A bank says no after the order was accepted, when its shopper may be anywhere. Single questions, as a
+// browser has few connections to one shop; ever fewer, as a review takes days.
+export async function awaitEnd(id: string, stop: AbortSignal): Promise<void> {
+  for (let tries = 0; !stop.aborted; tries++) {
+    const answer = await ask<Order>(`/v1/orders/${id}`, { signal: stop }).catch(problemOf);
+    if (!(answer instanceof Problem)) settle(answer.body);
+    else if (!answer.retryable) return;
+    await pause(Math.min(LOOK_MAX_MS, LOOK_MS * 1.3 ** tries), () => stop.aborted);
   }
 }

@@ -1,7 +1,7 @@
 // What this browser keeps, the same in all its tabs: the cart, what was ordered here, and the token by
 // which the shop knows its customer. Card numbers are never among it.
 import { useSyncExternalStore } from 'react';
-import type { Money, Problem } from './api';
+import type { Money, Order, Problem } from './api';
 import type { Line } from './lines';
 
 export interface Item { book_id: string; quantity: number; price?: Money }  // the price that was seen
@@ -35,7 +35,8 @@ export interface Placed {
   to?: string[];  // the recipient and the lines of the address
   key?: string;    // under which it was bought; one that came to nothing has given it back
   items?: Item[];  // until it is known what became of them
-  unseen?: boolean;  // its page has not been opened: the shopper may not know of it
+  books?: string[];  // their ids, for good
+  unseen?: boolean;  // its page has not been opened since it was placed, or came to nothing
 }
 
 interface Kept { cart?: Purchase; placed: Placed[]; token?: string }
@@ -97,7 +98,8 @@ export function forget(): Kept {
   try {
     sessionStorage.clear();
   } catch { /* nothing was kept there either */ }
-  return before;
+  const { cart } = before;  // put back, its order is looked for: nobody sends it any more
+  return cart?.press ? { ...before, cart: { ...cart, press: { ...cart.press, leaseUntil: 0 } } } : before;
 }
 export const useKept = () => useSyncExternalStore(subscribe, read);
 
@@ -156,7 +158,8 @@ export function placed(order: { id: string; created_at: string; customer_token?:
   change((all) => {
     const items = all.cart?.key === key ? sent.items : undefined;
     const known = all.placed.find(({ id }) => id === order.id);
-    const entry = { id: order.id, at: order.created_at, to: known?.to ?? sent.to, key, items: items ?? known?.items, unseen: known ? known.unseen : true };
+    const books = sent.items?.map(({ book_id }) => book_id);
+    const entry = { id: order.id, at: order.created_at, to: known?.to ?? sent.to, key, items: items ?? known?.items, books, unseen: known ? known.unseen : true };
     return {
       cart: items ? withItems(undefined, without(all.cart?.items ?? [], items)) : all.cart,
       placed: [entry, ...all.placed.filter(({ id }) => id !== order.id)].slice(0, PLACED_MAX),
@@ -167,16 +170,23 @@ export function placed(order: { id: string; created_at: string; customer_token?:
 
 export const seen = (id: string) => change((all) => ({ ...all, placed: all.placed.map((one) => (one.id === id ? { ...one, unseen: undefined } : one)) }));
 
-// An order that came to nothing brings the books back, with their key when the cart is empty. One that
-// was completed or cancelled has used its key up.
-export function settled(id: string, outcome: 'bought' | 'came to nothing') {
-  const order = read().placed.find((one) => one.id === id);
-  if (!order?.items) return;
-  const { items } = order;
-  const bought = outcome === 'bought';
+export const cameToNothing = ({ status }: Order) => status === 'failed' || status === 'rejected';
+
+// The order that stands, is later than `id`, and has this book.
+export const orderedAgain = ({ placed: all }: Kept, id: string, book: string) => (
+  all.slice(0, Math.max(0, all.findIndex((one) => one.id === id))).find(({ key, books }) => key && books?.includes(book)));
+
+// An order that came to nothing brings back the books that were not ordered again, with their key when
+// the cart is empty. One that was completed or cancelled has used its key up.
+export function settle(order: Order) {
+  const { id, status } = order;
+  const { items, key } = read().placed.find((one) => one.id === id) ?? {};
+  const nothing = cameToNothing(order);
+  if (!items || !(nothing || status === 'completed' || status === 'canceled')) return;
+  const back = items.filter(({ book_id }) => nothing && !orderedAgain(read(), id, book_id));
   change((all) => ({
     ...all,
-    cart: bought ? all.cart : { ...all.cart, key: all.cart?.key ?? order.key ?? newKey(), items: items.reduce(added, all.cart?.items ?? []) },
-    placed: all.placed.map((one) => (one.id === id ? { ...one, items: undefined, key: bought ? one.key : undefined } : one)),
+    cart: back.length ? { ...all.cart, key: all.cart?.key ?? key ?? newKey(), items: back.reduce(added, all.cart?.items ?? []) } : all.cart,
+    placed: all.placed.map((one) => (one.id === id ? { ...one, items: undefined, ...nothing && { key: undefined, unseen: true } } : one)),
   }));
 }

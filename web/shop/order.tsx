@@ -1,9 +1,9 @@
 // The live order: what is going on, in a sentence, and what can be done about it.
-import { useEffect, useRef, useState, type ReactNode } from 'react';
+import { useEffect, useLayoutEffect, useRef, useState, type ReactNode } from 'react';
 import { Problem, askAsCustomer, readBook, type Order, type Status } from './api';
 import { brandName } from './card';
 import { over, useOrder } from './follow';
-import { cart, settled, useKept } from './kept';
+import { cameToNothing, cart, orderedAgain, settle, useKept } from './kept';
 import { LOCALE } from '../shared/locale';
 import { Covers, money } from './parts';
 import { Link, go, useTitle } from '../shared/place';
@@ -24,8 +24,8 @@ const BANK: Record<string, string> = {
 
 const LATE_MS = 15_000;
 
-function words(order: Order, mine: boolean, late: boolean): [heading: string, then: ReactNode] {
-  const back = mine ? ' Your books are back in the cart.' : '';
+function words(order: Order, { mine, late, inCart }: Record<'mine' | 'late' | 'inCart', boolean>): [heading: string, then: ReactNode] {
+  const back = mine && inCart ? ' Your books are back in the cart.' : '';
   switch (order.status) {
     case 'received':
     case 'submitting': return ['Your order is on its way to us.', 'This takes a moment. You can leave; it will be here when you come back.'];
@@ -137,9 +137,22 @@ const Lost = ({ order }: { order?: Order }) => (
   </p>
 );
 
+// After an order that bought nothing. `instead`: a later order of the same books.
+function WhatNext({ order, instead, inCart }: { order: Order; instead?: string; inCart: boolean }) {
+  if (instead) return <><span>You have ordered these books again since.</span><Link className="button" href={`/orders/${instead}`}>See that order</Link></>;
+  if (inCart && ofBank(order)) return <Link className="button" href="/cart/checkout">Pay with another card</Link>;
+  if (inCart && cameToNothing(order)) return <Link className="button" href="/cart">Back to the cart</Link>;
+  const putBack = () => {
+    cart.putBack(order.lines.map(({ book_id, quantity }) => ({ book_id, quantity })));
+    go('/cart');
+  };
+  return <button className="button second" onClick={putBack}>Put the books back in the cart</button>;
+}
+
 export function OrderPage({ id }: { id: string }) {
   const { order, lost, hear } = useOrder(id);
-  const own = useKept().placed.find((one) => one.id === id);
+  const all = useKept();
+  const own = all.placed.find((one) => one.id === id);
   const mine = own !== undefined;
   const status = typeof order === 'object' ? order.status : undefined;
   useTitle('Your order');
@@ -151,12 +164,7 @@ export function OrderPage({ id }: { id: string }) {
     return () => clearTimeout(timer);
   }, [id, status]);
 
-  // What came to nothing brings the books back.
-  useEffect(() => {
-    if (status === 'completed') settled(id, 'bought');
-    if (status === 'canceled') settled(id, 'bought');
-    if (status === 'failed' || status === 'rejected') settled(id, 'came to nothing');
-  }, [id, status]);
+  useLayoutEffect(() => { if (typeof order === 'object') settle(order); }, [id, status]);
 
   if (order === 'none') {
     return (
@@ -166,7 +174,10 @@ export function OrderPage({ id }: { id: string }) {
     );
   }
   if (!order) return <main id="main" className="order" tabIndex={-1} aria-busy>{lost && <Lost />}</main>;
-  const [heading, then] = words(order, mine, late);
+  const again = order.lines.map(({ book_id }) => orderedAgain(all, id, book_id));
+  const instead = cameToNothing(order) && again.every(Boolean) ? again[0]?.id : undefined;
+  const inCart = !instead && order.lines.some((line) => all.cart?.items.some(({ book_id }) => book_id === line.book_id));
+  const [heading, then] = words(order, { mine, late, inCart });
   const goesOn = ['received', 'submitting', 'accepted', 'executing', 'completed'].includes(order.status);
   const nothing = ['failed', 'rejected', 'canceled'].includes(order.status);
   return (
@@ -174,16 +185,7 @@ export function OrderPage({ id }: { id: string }) {
       {lost && !over(order) && <Lost order={order} />}
       <div role="status"><h1>{heading}</h1><p className="lead">{then}</p></div>
       {goesOn && <Steps order={order} />}
-      {mine && nothing && (
-        <p className="actions">{order.status === 'canceled'
-          ? <button className="button second" onClick={() => {
-              cart.putBack(order.lines.map(({ book_id, quantity }) => ({ book_id, quantity })));
-              go('/cart');
-            }}>Put the books back in the cart</button>
-          : ofBank(order)
-          ? <Link className="button" href="/cart/checkout">Pay with another card</Link>
-          : <Link className="button" href="/cart">Back to the cart</Link>}</p>
-      )}
+      {mine && nothing && <p className="actions"><WhatNext {...{ order, instead, inCart }} /></p>}
       {mine && <Cancel order={order} hear={hear} />}
       {mine && <Books order={order} />}
       <dl className="facts">

@@ -83,7 +83,7 @@ export function Orders() {
     });
     first();
     return () => clearTimeout(later);
-  }, [placed[0]?.id]);
+  }, [placed[0]?.id, placed.filter(({ items }) => items).length]);
   return (
     <main id="main" className="orders" tabIndex={-1} aria-busy={!page}>
       <h1>Orders</h1>

@@ -69,7 +69,7 @@ const NOTICES: Record<string, Notice> = {
   books: { tone: 'wait', what: 'We cannot sell this cart as it is. Nothing was ordered.', then: 'One book less, or another one, and the rest can go out.', link: ['Change the cart', '/cart'] },
   in_progress: { tone: '', what: 'Your order is on its way.', then: 'It was sent a moment ago, here or in another tab. This page goes on when there is an answer.' },
   key_reused: { tone: '', what: 'You have already bought this cart.', then: 'Nothing was ordered a second time.' },
-  outcome_unknown: { tone: 'wait', what: 'The connection broke while you were ordering.', then: 'We are finding out whether your order arrived. You cannot be charged twice.' },
+  no_answer: { tone: 'wait', what: 'The connection broke while you were ordering.', then: 'We are finding out whether your order arrived. You cannot be charged twice.' },
   too_many_tries: { tone: 'bad', what: 'This was refused ten times, so we stopped. Nothing was charged.', then: 'Your bank can tell you why. After that, another card and the button below begin anew.' },
   slow: { tone: 'wait', what: 'This takes longer than usual.', then: 'Your order is sent, and we wait for the answer. You cannot be charged twice.' },
   other_tab: { tone: 'wait', what: 'Another tab is placing this order.', then: 'This page goes on when there is an answer.' },
@@ -83,7 +83,9 @@ const NOTICES: Record<string, Notice> = {
   lost: { tone: 'wait', what: 'No answer from the shop just now.', then: 'You can go on typing. The button works as soon as there is one.' },
   disk_full: { ...BUSY, what: 'We cannot take orders right now. Nothing was ordered yet.' },
 };
-NOTICES.no_answer = NOTICES.outcome_unknown;  // a proxy's page instead of ours
+NOTICES.outcome_unknown = { ...NOTICES.no_answer, what: 'Our checkout was held up in the middle of your order.' };
+NOTICES.card_invalid = { ...NOTICES.other_form, what: 'Something about the card was not right. Nothing was ordered.' };
+NOTICES.billing_invalid = { ...NOTICES.other_form, what: 'Something in the address or the e-mail was not right. Nothing was ordered.' };
 for (const code of ['queue_full', 'overloaded', 'expired']) NOTICES[code] = BUSY;
 for (const code of ['timeout', 'no_leader', 'payment_unavailable', 'fraud_unavailable', 'verification_unavailable', 'database_unavailable']) NOTICES[code] = HELD_UP;
 

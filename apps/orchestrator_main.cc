@@ -35,6 +35,9 @@ int main(int argc, char** argv) {
   postgres::HealthProbe probe(backends.pool);
   process.readiness().ask("postgresql", [&probe] { return probe.reason(); });
   process.readiness().remark("checkouts", [&backends] { return backends.runner.complaint(); });
+  process.readiness().remark("breakers", [&backends] {
+    return orchestrator::switched_off_remark(*backends.shop.policies);
+  });
   orchestrator::Dependencies checks(options.dependencies(backends.shop), process.readiness(),
                                     process.clock());
   const covers::Fetcher covers(backends.pool, process.clock(), {.may_ask = covers::is_public});

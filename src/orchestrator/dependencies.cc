@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "base/status.h"
 #include "rpc/error_detail.h"
 
@@ -112,6 +113,23 @@ std::string spared_reason(const rpc::Client& service) {
     if (reason.empty()) return "";  // one that is asked is enough
   }
   return reason;
+}
+
+std::vector<std::string> switched_off(const resilience::PolicyInForce& policies) {
+  std::vector<std::string> names;
+  for (const auto policy = policies.now(); const auto& [target, call] : policy->calls) {
+    if (policies.of(target).breaker.mode == resilience::PolicyInForce::Mode::kForcedOpen)
+      names.push_back(target.first + "/" + std::string(resilience::to_text(target.second)));
+  }
+  return names;
+}
+
+std::string switched_off_remark(const resilience::PolicyInForce& policies) {
+  const std::vector<std::string> names = switched_off(policies);
+  if (names.empty()) return "";
+  return absl::StrCat("a person has forced open ", absl::StrJoin(names, ", "),
+                      "; end that where it was said: under Breakers at the console, or by the "
+                      "`mode` in the failure policy's file");
 }
 
 namespace {

@@ -90,6 +90,19 @@ TEST(Dependencies, AServiceThatNoOrderIsSentToIsNotReady) {
   }
 }
 
+TEST(Dependencies, WhatTheFileOrAnOperatorHasSwitchedOffIsNamed) {
+  using resilience::Work;
+  constexpr auto kOff = resilience::PolicyInForce::Mode::kForcedOpen;
+  FailurePolicy file;
+  file.calls[{"executor", Work::kBackground}] = {};
+  resilience::PolicyInForce policies(file);
+  EXPECT_EQ(switched_off_remark(policies), "");
+  file.calls[{"inventory", Work::kExecution}].breaker.mode = kOff;
+  policies.use(file);
+  policies.force({"executor", Work::kBackground}, kOff);
+  EXPECT_THAT(switched_off_remark(policies), HasSubstr("executor/background, inventory/execution"));
+}
+
 TEST(Dependencies, ALeaderThatCannotBeReachedFromHereIsNamedOnceNoElectionTakesSoLong) {
   base::FakeClock clock;
   base::SystemRandom random;

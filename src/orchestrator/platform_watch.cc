@@ -7,6 +7,7 @@
 
 #include "executor_client/group_report.h"
 #include "json/json.h"
+#include "orchestrator/dependencies.h"
 #include "orchestrator/problems.h"
 #include "orders/operator_view.h"
 #include "postgres/health_probe.h"
@@ -188,6 +189,8 @@ std::string PlatformWatch::look(bool with_orders) {
   const process::Readiness::Report report = readiness_.report();
   cluster["services"] = services_json(report, members);
   cluster["remarks"] = remarks_json(report);
+  const std::vector<std::string> off = switched_off(*shop_.policies);
+  cluster["switched_off"] = json::Array(off.begin(), off.end());
   cluster["at"] = at;
   const std::string before = std::exchange(shape_, shape_of(cluster));
   const bool changed = before != shape_;

@@ -313,10 +313,11 @@ absl::Status check_standby(const std::string& conninfo, const base::Clock& clock
   const auto why = several ? postgres::why_no_standby : postgres::why_commits_wait;
   BOOKSTORE_ASSIGN_OR_RETURN(std::string reason, why(*connection, deadline));
   if (reason.empty()) return absl::OkStatus();
-  if (several)
-    reason +=
-        ". A start without a standby must name the primary alone in --database; name both "
-        "again when there is one";
+  if (several) {
+    reason += ". To start without a standby name " + connection->server() +
+              " alone in --database, and both again when there is one. Of the servers that answer "
+              "it has the newest history; if a silent one was promoted since, the orders are there";
+  }
   return absl::FailedPreconditionError(reason);
 }
 

@@ -133,6 +133,10 @@ bool Connection::in_failed_transaction() const {
   return PQtransactionStatus(connection_) == PQTRANS_INERROR;
 }
 
+std::string Connection::server() const {
+  return absl::StrCat(PQhost(connection_), ":", PQport(connection_));
+}
+
 bool Connection::alive() {
   if (broken_) return false;
   // A closing server sends its reason first: read until nothing or the end is there.

@@ -71,6 +71,7 @@ class Connection {
   bool in_failed_transaction() const;
   // False when the server has closed the session while it was idle. Does not wait.
   bool alive();
+  std::string server() const;  // "db2:5432": of several that were named, the one of this session
   const base::Clock& clock() const { return clock_; }
 
  private:

@@ -1,6 +1,7 @@
 #include "postgres/health_probe.h"
 
 #include <chrono>
+#include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "base/status.h"
@@ -17,6 +18,16 @@ constexpr Statement kStandbys{
     " (SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming' "
     "  AND sync_state IN ('sync', 'quorum')) AS synchronous"};
 
+// No row while all is confirmed, or no commit waits for that.
+constexpr Statement kStandbyBehind{
+    "SELECT max(flush_lsn)::text AS position FROM pg_stat_replication "
+    "WHERE sync_state IN ('sync', 'quorum') "
+    " AND current_setting('synchronous_commit') NOT IN ('off', 'local') "
+    "HAVING max(flush_lsn) < pg_current_wal_flush_lsn()"};
+
+constexpr char kRemedy[] =
+    "bring it back, or sell without it, as a superuser at the primary: "
+    "ALTER SYSTEM SET synchronous_standby_names = '', then SELECT pg_reload_conf()";
 constexpr char kOnOneServer[] = "what is sold now is on one server alone";
 
 bool commits_ignore_standbys(const Row& row) {
@@ -27,11 +38,8 @@ std::string read_waiting(const Row& row) {
   if (row.raw("names").empty() || commits_ignore_standbys(row)) return "";
   // Every role sees that somebody is attached, though not how.
   if (row.int64(row.boolean("may_see") ? "synchronous" : "attached") > 0) return "";
-  return absl::StrCat(
-      "no_standby: none of synchronous_standby_names (", row.text("names"),
-      ") is attached, and every commit waits for one; bring it back, or sell without it, as a "
-      "superuser at the primary: "
-      "ALTER SYSTEM SET synchronous_standby_names = '', then SELECT pg_reload_conf()");
+  return absl::StrCat("no_standby: none of synchronous_standby_names (", row.text("names"),
+                      ") is attached, and every commit waits for one; ", kRemedy);
 }
 
 std::string read_standbys(const Row& row) {
@@ -97,8 +105,21 @@ absl::StatusOr<std::string> HealthProbe::ask() {
   }
   auto reason =
       wants_standby_ ? why_no_standby(**lease_, deadline) : why_commits_wait(**lease_, deadline);
+  if (reason.ok() && reason->empty()) reason = why_standby_is_silent(deadline);
   if (!reason.ok()) lease_.reset();
   return reason;
+}
+
+// A machine that loses power closes no connection: for a minute (wal_sender_timeout) the primary
+// lists it as streaming, and nothing is sold.
+absl::StatusOr<std::string> HealthProbe::why_standby_is_silent(base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const Result rows, (*lease_)->query(kStandbyBehind, {}, deadline));
+  const base::SteadyMs now_ms = pool_.clock().steady_ms();
+  const std::string position = rows.empty() ? "" : rows[0].text("position");
+  if (std::exchange(standby_position_, position) != position) standby_moved_ms_ = now_ms;
+  if (position.empty() || now_ms - standby_moved_ms_ < timeout_ms_) return "";
+  return absl::StrCat("no_standby: the standby confirms nothing, and every commit waits for it; ",
+                      kRemedy);
 }
 
 void HealthProbe::run() {

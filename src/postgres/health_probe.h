@@ -44,13 +44,17 @@ class HealthProbe {
  private:
   void run();
   absl::StatusOr<std::string> ask();  // the reason
+  absl::StatusOr<std::string> why_standby_is_silent(base::Deadline deadline);
 
   Pool& pool_;
   const bool wants_standby_;
   const base::DurationMs interval_ms_;
   const base::DurationMs timeout_ms_;
   std::optional<Lease> lease_;  // of the probe's thread
-  mutable std::mutex mutex_;    // guards reason_ and stopping_
+  // Where in the log a standby that is behind has stood, and since when; of the probe's thread.
+  std::string standby_position_;
+  base::SteadyMs standby_moved_ms_ = 0;
+  mutable std::mutex mutex_;  // guards reason_ and stopping_
   std::condition_variable stop_;
   std::string reason_ = "not asked yet";
   bool stopping_ = false;

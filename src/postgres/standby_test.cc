@@ -56,6 +56,12 @@ class StandbyTest : public ::testing::Test {
     const size_t begins = conninfo.rfind(':') + 1;
     return conninfo.substr(begins, conninfo.rfind('/') - begins);
   }
+  std::string reason_once(const HealthProbe& probe, bool ready) const {
+    const base::Deadline noticed = servers_.deadline();
+    while (probe.reason().empty() != ready && !noticed.passed(servers_.clock()))
+      std::this_thread::yield();
+    return probe.reason();
+  }
 
   TwoServers servers_;
 };
@@ -136,22 +142,28 @@ TEST_F(StandbyTest, WhoNamesOneServerIsNotReadyWhileItWaitsForAnother) {
   as_clerk.replace(as_clerk.find("//postgres"), 10, "//clerk");
   Pool pool({as_clerk, 2}, servers_.clock());
   const HealthProbe probe(pool, /*interval_ms=*/10);
-  const auto reason_once = [&](bool ready) {
-    const base::Deadline noticed = servers_.deadline();
-    while (probe.reason().empty() != ready && !noticed.passed(servers_.clock()))
-      std::this_thread::yield();
-    return probe.reason();
-  };
-  EXPECT_EQ(reason_once(/*ready=*/true), "");
+  EXPECT_EQ(reason_once(probe, /*ready=*/true), "");
   ASSERT_TRUE(servers_.kill(kSecond).ok());
-  EXPECT_THAT(reason_once(/*ready=*/false),
+  EXPECT_THAT(reason_once(probe, /*ready=*/false),
               HasSubstr("ALTER SYSTEM SET synchronous_standby_names"));
   EXPECT_FALSE(sells_on_one_server(probe.reason()));
   ASSERT_TRUE(servers_.wait_for_standby(kFirst, false).ok());
-  EXPECT_EQ(reason_once(/*ready=*/true), "");
+  EXPECT_EQ(reason_once(probe, /*ready=*/true), "");
+}
+
+TEST_F(StandbyTest, AStandbyThatFallsSilentIsMissedLongBeforeItsConnectionEnds) {
+  Pool pool({servers_.conninfo(), 2}, servers_.clock());
+  const HealthProbe probe(pool, /*interval_ms=*/10);
+  EXPECT_EQ(reason_once(probe, /*ready=*/true), "");
+  servers_.freeze(kSecond, true);
+  EXPECT_FALSE(open()->query(kSell, {1}, in_ms(300)).ok());
+  EXPECT_THAT(reason_once(probe, /*ready=*/false), HasSubstr("the standby confirms nothing"));
+  servers_.freeze(kSecond, false);
+  EXPECT_EQ(reason_once(probe, /*ready=*/true), "");
 }
 
 TEST_F(StandbyTest, AStandbyThatNobodyHasPromotedIsNamedAsThat) {
+  EXPECT_THAT(open()->server(), ::testing::EndsWith(":" + port_of(kFirst)));
   ASSERT_TRUE(servers_.kill(kFirst).ok());
   EXPECT_THAT(leads_to(), HasSubstr("only a standby answers"));
   ASSERT_TRUE(servers_.kill(kSecond).ok());

@@ -65,7 +65,9 @@ void PolicyOptions::report_to(Readiness& readiness, telemetry::Registry& metrics
   const auto& in_force = resilience::PolicyInForce::of_process();
   readiness.remark("failure policy", [&in_force] {
     const std::string why = in_force.complaint();
-    return why.empty() ? why : why + "; the last good one stays until the next 'up'";
+    return why.empty()
+               ? why
+               : why + "; the last good one stays in force, but 'up' will not start with this";
   });
   metrics.export_level("bookstore_failure_policy_refused", "1 while the policy's file is no good.",
                        {}, [&in_force] { return in_force.complaint().empty() ? 0.0 : 1.0; });

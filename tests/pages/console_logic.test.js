@@ -56,13 +56,13 @@ const START = Date.parse('2026-12-19T03:08:00Z');
 
 // Looks a second apart; each names who leads, who is silent and which services are missing.
 function seen(...looks) {
-  return looks.reduce((state, { s, leader = 1, silent = [], missing = [], problem = 'no answer', remarks = [], refused = 0, accepted = 40, ever = true }) => {
+  return looks.reduce((state, { s, leader = 1, silent = [], missing = [], problem = 'no answer', remarks = [], switched_off = [], refused = 0, accepted = 40, ever = true }) => {
     const at = new Date(START + 1000 * s).toISOString();
     const members = [1, 2, 3].map((id) => ({ id, address: `m${id}`, term: 1, last: 9, behind: 0, problem: '', sync_p99_ms: 3, role: silent.includes(id) ? 'silent' : id === leader ? 'leader' : 'follower' }));
     const services = ['payment', 'fraud'].map((name) => ({ name, needed: name === 'payment', problem: missing.includes(name) ? problem : '' }));
     const none = { orders: 0, oldest_at: null };
     const waiting = { accepted: { express: none }, needs_attention: none, in_review: none, ever_an_order: ever };
-    const next = reduce(state, { type: 'cluster', data: { at, leader, term: 1, quorum: 2, members, services, remarks } });
+    const next = reduce(state, { type: 'cluster', data: { at, leader, term: 1, quorum: 2, members, services, remarks, switched_off } });
     return reduce(next, { type: 'second', data: { at, over_ms: 1000, accepted, refused, median_ms: 5, p99_ms: 9, waiting } });
   }, nothing);
 }
@@ -103,6 +103,13 @@ test('the refusals of an outage are no alarm once it is over', () => {
   assert.equal(verdict(...over, { s: 2, ...closed }).level, 'bad');
 });
 
+test('nobody is told to restart what a person has switched off', () => {
+  const unasked = { s: 0, leader: null, silent: [1, 2, 3], switched_off: ['executor/background'] };
+  assert.match(verdict(unasked).todo, /^Restart nothing/);
+  assert.equal(verdict({ s: 0, accepted: 0, switched_off: ['executor/checkout'] }).headline, 'Nobody can buy');
+  assert.equal(verdict({ s: 0, switched_off: ['inventory/execution'] }).headline, 'Orders wait');
+});
+
 test('an election is no alarm until it takes too long', () => {
   const vacant = [{ s: 0 }, ...seconds(9, { leader: null }).slice(1)];
   assert.equal(verdict(...vacant.slice(0, 3)).headline, 'Choosing a new leader');
@@ -122,6 +129,10 @@ test('a change of leader is one story, not two', () => {
   assert.deepEqual(told({ s: 0 }, { s: 1, leader: null, silent: [1] }, { s: 2, leader: 2, silent: [1] }),
     ['executor, which led, stopped answering. executor-2 leads since. The shop was without a leader for at most 2.0 s: nobody was turned away.']);
   assert.match(told({ s: 0 }, { s: 1, leader: 3 })[0], /^executor, which led, handed over/);
+});
+
+test('the follower with whom the majority goes is not said to pause nothing', () => {
+  assert.doesNotMatch(told({ s: 0, silent: [2] }, { s: 1, silent: [2, 3] }).join(), /nothing paused/);
 });
 
 test('who goes and comes back is told with how long it was away', () => {

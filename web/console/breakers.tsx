@@ -37,7 +37,6 @@ const WITHOUT_FRAUD: Record<string, string> = {
   review: 'every order waits for a person.',
   refuse: 'an order is turned away, uncharged.',
 };
-const FORCED: Record<string, string> = { executor: 'no order is taken: no executor is asked.' };
 
 // Beside orders, each with a breaker of its own.
 const OTHER_WORK: Record<string, { name: string; without: string }> = {
@@ -71,10 +70,12 @@ function nameFor({ target, work, name, address }: Breaker, cluster: Cluster | nu
 
 // What becomes of an order meanwhile: as long as another process does the same work, nothing.
 function without({ target, work, name, state }: Breaker, all: Breaker[], policy?: Policy): string {
+  if (target === 'executor' && state === 'forced_open') return 'no order is taken: no executor is asked.';
   const another = all.some((one) => one.target === target && one.work === work && one.name !== name && STATES[one.state].kind === 'work');
   if (another) return 'another one is asked.';
   if (policy && target === 'fraud' && work === 'checkout') return WITHOUT_FRAUD[policy.calls.fraud.checkout.without_it];
-  return OTHER_WORK[work]?.without ?? (state === 'forced_open' ? FORCED[target] : undefined) ?? WITHOUT[target];
+  if (target === 'executor') return WITHOUT.executor;  // in the background, too: so the leader is found
+  return OTHER_WORK[work]?.without ?? WITHOUT[target];
 }
 
 // A person knows what no call has shown yet: that a service is about to stop, or that it is back.
@@ -101,7 +102,7 @@ function Force({ breaker: { target, work, name, address, state }, renew }: { bre
   };
   return (
     <details open={forced}>
-      <summary>Decide it yourself{target === 'executor' ? ', for all executors' : name !== target && `, for all instances of ${target}`}</summary>
+      <summary>Decide it yourself{target === 'executor' ? ', for all executors: without them nothing is sold' : name !== target && `, for all instances of ${target}`}</summary>
       <form onSubmit={force}>
         <div className="field"><label htmlFor={id}>Why, for the log</label><input id={id} name="reason" required maxLength={500} /></div>
         {choices.map(([mode, name]) => <button key={mode} className="button second" value={mode}>{name}</button>)}

@@ -14,6 +14,15 @@ export const LATE = 100;      // entries; who is further behind would be slow to
 
 const areGone = (names: string[]) => `${both(names)} ${names.length === 1 ? 'is' : 'are'} gone`;
 
+const EXECUTORS_OFF: Verdict = {
+  level: 'bad', headline: 'Nobody can buy', trouble: 'The executors are switched off',
+  because: 'A person said that they are not to be asked. New orders are turned away, uncharged.', todo: 'Restart nothing. End this:',
+};
+const EXECUTION_OFF: Verdict = {
+  level: 'wait', headline: 'Orders wait', trouble: 'Their execution is switched off',
+  because: 'The failure policy’s file says so. Orders are accepted, and executed when that ends.', todo: 'Restart nothing. End this:',
+};
+
 const isMissed = ({ needed, problem }: Service) => needed && problem !== '';
 
 // Refusals during an outage, and in the second in which it ended, say nothing of now.
@@ -27,6 +36,10 @@ export function judge(state: State, now: number): Verdict {
   if (!cluster) return { level: 'unknown', headline: 'Asking the cluster', trouble: '', because: 'No answer yet.', todo: 'Wait.' };
   if (now - heard_at > SILENT_MS) return unheard(heard_at, now);
   const second = state.seconds.at(-1);
+
+  // First: members that are not asked look gone, and are well.
+  const off = cluster.switched_off ?? [];
+  if (off.some((breaker) => breaker.startsWith('executor/'))) return EXECUTORS_OFF;
 
   const gone = cluster.members.filter(isGone);
   const here = cluster.members.length - gone.length;
@@ -55,6 +68,7 @@ export function judge(state: State, now: number): Verdict {
   }
 
   const missed = cluster.services.filter(isMissed);
+  if (off.some((breaker) => breaker.endsWith('/execution')) && missed.every(({ name }) => name === 'inventory')) return EXECUTION_OFF;
   if (missed.length > 0) return without(missed, second);
 
   // All answer, and yet nobody gets an order through: a breaker that a person has forced, a full disk.
@@ -97,7 +111,8 @@ const unheard = (heard_at: number, now: number): Verdict => ({
 
 function missing(services: Service[]): Pick<Verdict, 'trouble' | 'todo'> {
   const database = services.filter(({ name }) => name === 'postgresql');  // the others fail with it
-  const causes = database.length > 0 ? database : services;
+  const isInstance = ({ name }: Service) => services.some((whole) => name.startsWith(`${whole.name}-`));
+  const causes = database.length > 0 ? database : services.filter((service) => !isInstance(service));
   return {
     trouble: both(causes.map((service) => `${service.name} ${absence(service).is}`)),
     todo: [...new Set(causes.map((service) => absence(service).todo))].join(' '),

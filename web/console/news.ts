@@ -33,7 +33,7 @@ export function newsOf(before: State, after: State, at: number): News[] {
     if (!earlier || earlier.gone === one.gone) continue;
     const { name, member, problem, behind } = one;
     const led = name === before.led?.name;  // its going is told with who leads since
-    if (one.gone && !led) news.push({ at, event: 'gone', name, member, problem });
+    if (one.gone && !led && !(member && isPaused(is))) news.push({ at, event: 'gone', name, member, problem });
     if (!one.gone) news.push({ at, event: 'back', name, member, behind, away_ms: at - (since(before, name)?.from ?? at) });
   }
   return news;

@@ -6,7 +6,7 @@ export interface Member {
   term: number; last: number; behind: number; problem: string; sync_p99_ms: number;
 }
 export interface Service { name: string; problem: string; needed: boolean }
-export interface Cluster { at: string; leader: number | null; term: number; quorum: number; members: Member[]; services: Service[]; remarks?: string[] }
+export interface Cluster { at: string; leader: number | null; term: number; quorum: number; members: Member[]; services: Service[]; remarks?: string[]; switched_off?: string[] }
 export interface Group { orders: number; oldest_at: string | null }
 export interface Second {
   at: string; over_ms: number; accepted: number; refused: number; median_ms: number | null; p99_ms: number | null;

@@ -139,7 +139,7 @@ const Lost = ({ order }: { order?: Order }) => (
 
 // After an order that bought nothing. `instead`: a later order of the same books.
 function WhatNext({ order, instead, inCart }: { order: Order; instead?: string; inCart: boolean }) {
-  if (instead) return <><span>You have ordered these books again since.</span><Link className="button" href={`/orders/${instead}`}>See that order</Link></>;
+  if (instead) return <Link className="button" href={`/orders/${instead}`}>See that order</Link>;
   if (inCart && ofBank(order)) return <Link className="button" href="/cart/checkout">Pay with another card</Link>;
   if (inCart && cameToNothing(order)) return <Link className="button" href="/cart">Back to the cart</Link>;
   const putBack = () => {
@@ -183,7 +183,7 @@ export function OrderPage({ id }: { id: string }) {
   return (
     <main id="main" className="order" tabIndex={-1}>
       {lost && !over(order) && <Lost order={order} />}
-      <div role="status"><h1>{heading}</h1><p className="lead">{then}</p></div>
+      <div role="status"><h1>{heading}</h1><p className="lead">{then}{instead && ' You have ordered these books again since.'}</p></div>
       {goesOn && <Steps order={order} />}
       {mine && nothing && <p className="actions"><WhatNext {...{ order, instead, inCart }} /></p>}
       {mine && <Cancel order={order} hear={hear} />}

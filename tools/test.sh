@@ -180,7 +180,7 @@ break_everything() {
 
 # With two PostgreSQL servers of their own.
 suite_failover() {
-  build release apps failover_test postgres_standby_test
+  build release apps failover_test postgres_standby_test timeline_watch_test
   provide_pgvector
   provide_model
   BOOKSTORE_MODEL_DIR=$MODEL_DIR BOOKSTORE_ACCEPT_PGVECTOR=$ACCEPT_PGVECTOR \

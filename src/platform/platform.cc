@@ -201,6 +201,9 @@ absl::Status Platform::check_outside_database() {
     console_.line(
         "the database is the last run's; '--database URL' or '--database private' changes that");
   const base::Deadline deadline = base::Deadline::after(clock_, kDatabaseMs);
+  // First: a former primary misses its standby, too, and must not be helped to sell without it.
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      timeline_watch_, TimelineWatch::start(endpoints_.database, state_.path(), clock_, deadline));
   BOOKSTORE_RETURN_IF_ERROR(check_standby(endpoints_.database, clock_, deadline));
   return provide_vector_extension(endpoints_.database, clock_, deadline);
 }
@@ -418,6 +421,7 @@ void Platform::stop() {
   for (; !started_.empty(); started_.pop_back()) supervisor_->stop(started_.back());
   play_network_.reset();
   supervisor_.reset();
+  timeline_watch_.reset();
   if (postgres_.has_value()) postgres_->remove_socket_folder();
   std::error_code ignored;
   std::filesystem::remove(state_.status(), ignored);

@@ -20,6 +20,7 @@
 #include "platform/signals.h"
 #include "platform/state_dir.h"
 #include "platform/supervisor.h"
+#include "platform/timeline_watch.h"
 #include "terminal/console.h"
 
 namespace bookstore::platform {
@@ -76,6 +77,7 @@ class Platform {
   std::vector<std::string> left_out_;  // options of the last run
   int wanted_executors_ = 1;
   std::optional<PrivatePostgres> postgres_;
+  std::unique_ptr<TimelineWatch> timeline_watch_;  // of an outside database
   std::unique_ptr<LogBook> logs_;
   std::unique_ptr<Supervisor> supervisor_;
   std::unique_ptr<PlayNetwork> play_network_;  // null, as the next one, unless options_.play

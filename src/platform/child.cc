@@ -4,6 +4,7 @@
 #include <grp.h>
 #include <poll.h>
 #include <pwd.h>
+#include <sched.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
@@ -90,6 +91,11 @@ bool become(const User& user) {
   if (spec.user.has_value() && !become(*spec.user)) fail_in_child(error_fd);
   if (spec.niceness > 0) {
     [[maybe_unused]] const int now = nice(spec.niceness);  // always allowed
+  }
+  if (spec.waits_its_turn) {
+    const sched_param none_needed{};
+    sched_setscheduler(0, SCHED_BATCH,
+                       &none_needed);  // where that is forbidden it runs as any other
   }
   // After the change of user, which would clear it. The parent may be gone already.
   if (prctl(PR_SET_PDEATHSIG, spec.death_signal) != 0) fail_in_child(error_fd);

@@ -29,6 +29,9 @@ struct ChildSpec {
   // What the kernel sends the child when we die, whatever we die of.
   int death_signal = SIGKILL;
   int niceness = 0;  // on top of ours: it gives way to those that have less
+  // Its threads, when woken, interrupt nobody and wait for a free processor (SCHED_BATCH). Where
+  // all share a few, each message else breaks off its sender's work (ADR 55).
+  bool waits_its_turn = false;
   // Keep our own stdin, stdout and stderr instead of a pipe.
   bool inherit_output = false;
 };

@@ -42,6 +42,12 @@ TEST(Child, GivesWayToOthersWhereItIsToldTo) {
   EXPECT_EQ(std::stoi(run_to_end(spec)->output), std::min(19, ours + 3));
 }
 
+TEST(Child, WaitsItsTurnWhereItIsToldTo) {
+  ChildSpec spec = shell("chrt -p $$");
+  spec.waits_its_turn = true;
+  EXPECT_NE(run_to_end(spec)->output.find("SCHED_BATCH"), std::string::npos);
+}
+
 TEST(Child, HasAProcessGroupOfItsOwnSoThatCtrlCReachesUsAlone) {
   const auto child = spawn(shell("read never"));
   ASSERT_TRUE(child.ok());

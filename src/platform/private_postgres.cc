@@ -233,6 +233,7 @@ ServiceSpec PrivatePostgres::service(const base::Clock& clock) const {
     arguments.push_back(setting);
   }
   spec.child = program("postgres", arguments);
+  spec.child.waits_its_turn = true;
   // SIGINT is a fast shutdown: sessions are ended, everything is written.
   spec.child.death_signal = SIGINT;
   spec.stop_signal = SIGINT;

@@ -130,6 +130,7 @@ ServiceSpec service_spec(const ServiceName& service, const Endpoints& endpoints,
                                                       : std::vector<std::string>{};
     };
   }
+  spec.child.waits_its_turn = true;
   const bool checks =
       service.binary == "transaction_verification" || service.binary == "fraud_detection";
   if (checks || service.binary == "suggestions") spec.child.niceness = kChecksOrders;

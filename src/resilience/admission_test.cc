@@ -73,6 +73,7 @@ TEST(Admission, InAFloodAsManyAreServedAsEverAndSoon) {
   const auto flood = shop.run(2'500, 60'000);
   EXPECT_GE(flood.served_ms.size(), 490u * 60);
   EXPECT_LE(*flood.served_ms.rbegin(), 2 * percentile(usual.served_ms, 99)) << "the first ones too";
+  EXPECT_LE(percentile(flood.served_ms, 50), 80) << "fewer run than on a usual day";
   EXPECT_EQ(percentile(flood.refused_ms, 50), 0) << "most are not even read";
   EXPECT_LE(percentile(flood.refused_ms, 95), 25);
   shop.run(350, 1'000);
@@ -88,6 +89,21 @@ TEST(Admission, WavesALittleAboveWhatItCanDoDoNotBecomeUsual) {
   }
   shop.run(2'500, 2'000);
   EXPECT_LE(percentile(shop.run(2'500, 10'000).served_ms, 99), 130);
+}
+
+TEST(Admission, WhereTooManyComeAgainAndAgainNobodyWaitsLongForHisNo) {
+  SimulatedShop shop(/*bank_ms=*/50);
+  for (int wave = 0; wave < 20; ++wave) {
+    const auto heard = shop.run(600, 1'500);
+    shop.run(450, 500);
+    if (wave < 2) continue;  // which might have been stalls
+    ASSERT_FALSE(heard.refused_ms.empty());
+    EXPECT_LE(*heard.refused_ms.rbegin(), 250) << wave;
+    EXPECT_GE(heard.served_ms.size(), 720u) << wave;
+  }
+  shop.run(300, 6'000);
+  shop.stall(400);
+  EXPECT_TRUE(shop.run(300, 5'000).refused_ms.empty()) << "it is patient again";
 }
 
 // That the simulation can tell.

@@ -1,6 +1,7 @@
 #include "resilience/latency_limit.h"
 
 #include <algorithm>
+#include <cmath>
 
 #include "base/check.h"
 
@@ -32,6 +33,10 @@ void LatencyLimit::note(base::DurationMs took_ms, bool full, base::SteadyMs now_
   window_ = {.began_ms = now_ms};
 }
 
+base::DurationMs LatencyLimit::tolerated_ms() const {
+  return std::max<base::DurationMs>(config_.quick_ms, std::lround(kTolerance * usual_ms_));
+}
+
 void LatencyLimit::learn(double usual_ms) {
   usual_ms_ += (usual_ms_ == 0 ? 1 : kLearning) * (usual_ms - usual_ms_);
 }
@@ -41,7 +46,7 @@ void LatencyLimit::judge(double mean_ms, bool full) {
   if (limit_ < kProbe * static_cast<double>(config_.min))
     learn(full ? mean_ms * kProbe / kTolerance : mean_ms);
   // Little's law: where no more get through, the time of each goes with their number.
-  const double wanted_ms = std::max(static_cast<double>(config_.quick_ms), kTolerance * usual_ms_);
+  const double wanted_ms = static_cast<double>(tolerated_ms());
   const double step =
       !full ? kStepUnused : std::clamp(wanted_ms / std::max(mean_ms, 1.0), kStepDown, kStepUp);
   limit_ =

@@ -26,6 +26,8 @@ class LatencyLimit {
   // A request has ended. `full`: others are kept out by the limit.
   void note(base::DurationMs took_ms, bool full, base::SteadyMs now_ms);
   int64_t value() const { return static_cast<int64_t>(limit_); }
+  // Where requests take longer on average, the limit falls.
+  base::DurationMs tolerated_ms() const;
 
  private:
   struct Window {

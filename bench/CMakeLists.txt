@@ -31,7 +31,7 @@ target_link_libraries(bench_studies PUBLIC catalogue_core platform suggestions)
 # One folder a subject: `./bookstore bench SUBJECT`.
 add_library(bench STATIC
   commands.cc
-  checkout/checkout_bench.cc checkout/checkout_report.cc checkout/overload_bench.cc
+  checkout/checkout_bench.cc checkout/checkout_report.cc checkout/outage_bench.cc checkout/overload_bench.cc
   checks/benched_service.cc checks/fraud_bench.cc checks/verification_bench.cc
   clocks/checker_load.cc clocks/checkers_bench.cc clocks/clock_commands.cc
   clocks/clock_pairs_bench.cc clocks/clocks_bench.cc

@@ -4,6 +4,7 @@
 #include <memory>
 
 #include "bench/checkout/checkout_bench.h"
+#include "bench/checkout/outage_bench.h"
 #include "bench/checkout/overload_bench.h"
 #include "bench/checks/fraud_bench.h"
 #include "bench/checks/verification_bench.h"
@@ -41,15 +42,19 @@ void add_generate_catalogue(CLI::App& app, const ExitCode& exit_code) {
       "./bookstore generate-catalogue --titles 100000 > /tmp/large.csv, then ./bookstore import");
 }
 
+void add_own_platform(CLI::App* command, const std::shared_ptr<BenchOptions>& options) {
+  command->add_option("--model", options->model, "for a platform of its own")->type_name("DIR");
+  command->add_flag("--own-model", options->own_model, "the model is not the pinned one");
+  command->add_flag("--json", options->as_json, "for programs; progress goes to stderr");
+}
+
 void add_benched_platform(CLI::App* command, const std::shared_ptr<BenchOptions>& options) {
   command
       ->add_option("--state", options->state,
                    "measure the platform that runs there: its orders stay, its books are restocked "
                    "(default: one of its own, in a temporary folder)")
       ->type_name("DIR");
-  command->add_option("--model", options->model, "for a platform of its own")->type_name("DIR");
-  command->add_flag("--own-model", options->own_model, "the model is not the pinned one");
-  command->add_flag("--json", options->as_json, "for programs; progress goes to stderr");
+  add_own_platform(command, options);
 }
 
 void add_bench_checkout(CLI::App& bench, const ExitCode& exit_code) {
@@ -108,6 +113,25 @@ void add_bench_overload(CLI::App& bench, const ExitCode& exit_code) {
       "It finds the most orders a second that the platform completes, then offers 70 % of that,\n"
       "500 %, and 70 % again, as 'bench checkout' does. Normal again: two seconds in a row with\n"
       "everybody accepted and at most twice the p99 of before. About two minutes.\n"
+      "Exit code 0: measured, and every invariant holds; 2: one is broken.");
+}
+
+void add_bench_outage(CLI::App& bench, const ExitCode& exit_code) {
+  auto options = std::make_shared<BenchOptions>(BenchOptions{.load_s = 10});
+  CLI::App* const command =
+      bench.add_subcommand("outage", "What shoppers pay for a service that is dead or hangs.");
+  add_own_platform(command, options);
+  command->add_option("--seconds", options->load_s, "of each of the ten runs")
+      ->capture_default_str()
+      ->check(CLI::Range(1, 3'600))
+      ->type_name("S");
+  command->callback([=] { *exit_code = bench_outage(*options); });
+  command->footer(
+      "On a platform of its own: 100 orders a second with all well and with suggestions killed, "
+      "five\n"
+      "times in turn. Then mistyped cards while fraud detection and suggestions are frozen: "
+      "nobody\n"
+      "should wait for those, and their calls should be cancelled. About three minutes.\n"
       "Exit code 0: measured, and every invariant holds; 2: one is broken.");
 }
 
@@ -267,6 +291,7 @@ void add_bench(CLI::App& app, const ExitCode& exit_code) {
   command->require_subcommand(1);
   add_bench_checkout(*command, exit_code);
   add_bench_overload(*command, exit_code);
+  add_bench_outage(*command, exit_code);
   add_bench_search(*command, exit_code);
   add_bench_recommend(*command, exit_code);
   add_bench_embedding(*command, exit_code);

@@ -41,6 +41,7 @@ class BenchedPlatform {
 
   // Posts the orders and waits for their ends.
   absl::StatusOr<BenchReport> measure(const BenchOptions& options);
+  platform::StateDir state() const { return platform::StateDir(state_); }
 
  private:
   explicit BenchedPlatform(terminal::Console& console) : console_(console) {}

@@ -58,10 +58,11 @@ std::string metadata_of(const grpc::CallbackServerContext& context, const char* 
 class CallImpl final : public ServerCall, public grpc::ServerUnaryReactor {
  public:
   CallImpl(grpc::CallbackServerContext* context, grpc::ByteBuffer* response, std::string name,
-           const base::Clock& clock)
+           std::atomic<uint64_t>& cancellations, const base::Clock& clock)
       : context_(context),
         response_(response),
         name_(std::move(name)),
+        cancellations_(cancellations),
         deadline_(deadline_of(*context, clock)),
         traceparent_(metadata_of(*context, kTraceKey)) {}
 
@@ -115,6 +116,8 @@ class CallImpl final : public ServerCall, public grpc::ServerUnaryReactor {
   }
   void OnDone() override {
     const CalledByGrpc called;
+    // Not at the answer: a quick handler has given it before gRPC tells that its caller has left.
+    if (cancelled_) ++cancellations_;
     self_.reset();
   }
   // Both are so short that gRPC need not wake a thread for them. Its header calls this internal, as
@@ -133,6 +136,7 @@ class CallImpl final : public ServerCall, public grpc::ServerUnaryReactor {
   grpc::CallbackServerContext* const context_;
   grpc::ByteBuffer* const response_;
   const std::string name_;
+  std::atomic<uint64_t>& cancellations_;  // the server's, which outlives its calls
   const base::Deadline deadline_;
   const std::string traceparent_;
   OrderScope order_;
@@ -194,7 +198,8 @@ class Server::Impl {
             grpc::CallbackServerContext* context, const grpc::ByteBuffer* request,
             grpc::ByteBuffer* response) {
           const CalledByGrpc called;
-          auto call = std::make_shared<CallImpl>(context, response, handler.name, clock_);
+          auto call = std::make_shared<CallImpl>(context, response, handler.name,
+                                                 handler.served.cancelled, clock_);
           call->keep(call);
           arrived(call, *request, handler);
           return static_cast<grpc::ServerUnaryReactor*>(call.get());
@@ -255,8 +260,9 @@ class Server::Impl {
   // Of one method.
   struct Served {
     std::atomic<uint64_t> calls{0}, without_order{0};
-    std::atomic<uint64_t> cancelled{0};  // by its caller, or out of time, before the answer
-    std::atomic<uint64_t> cut{0};        // still running when the time to drain was over
+    std::atomic<uint64_t> cancelled{
+        0};                        // by its caller, or out of time, before the answer had left
+    std::atomic<uint64_t> cut{0};  // still running when the time to drain was over
   };
 
   std::atomic<uint64_t> calls_{0}, failures_{0}, overloaded_{0}, without_order_{0};
@@ -326,7 +332,6 @@ class Server::Impl {
   void answer(const std::shared_ptr<CallImpl>& call, const absl::Status& status,
               const google::protobuf::MessageLite* reply) {
     if (!status.ok()) ++failures_;
-    if (call->cancelled()) ++served_.at(call->name()).cancelled;
     if (drain_ends_ms_ != kNotDraining && call->cancelled() && clock_.steady_ms() >= drain_ends_ms_)
       ++served_.at(call->name()).cut;
     call->respond(status, reply);

@@ -36,7 +36,8 @@ int main(int argc, char** argv) {
   process.readiness().ask("postgresql", [&probe] { return probe.reason(); });
   process.readiness().remark("checkouts", [&backends] { return backends.runner.complaint(); });
   process.readiness().remark("breakers", [&backends] {
-    return orchestrator::switched_off_remark(*backends.shop.policies);
+    return orchestrator::switched_off_remark(orchestrator::switched_off(
+        *backends.shop.policies, backends.shop.executor.execution_breakers()));
   });
   orchestrator::Dependencies checks(options.dependencies(backends.shop), process.readiness(),
                                     process.clock());

@@ -54,7 +54,7 @@ int run(int argc, char** argv) {
       pool, process.clock(), [&](const auto& reading) { node.on_database(reading); });
 
   rpc::Server server({.listen = process.listen()}, process.clock());
-  order_executor::add_service(server, node);
+  order_executor::add_service(server, node, participants);
   peers.serve(server, [&](auto from, auto letters, auto tidings) {
     node.deliver(from, std::move(letters), std::move(tidings));
   });

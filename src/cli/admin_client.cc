@@ -32,6 +32,17 @@ absl::StatusOr<AdminTarget> find_admin(const AdminOptions& options) {
   return target;
 }
 
+absl::StatusOr<std::vector<AdminTarget>> find_admins(const AdminOptions& options) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const AdminTarget first, find_admin(options));
+  std::vector<AdminTarget> targets = {first};
+  if (!options.url.empty()) return targets;
+  BOOKSTORE_ASSIGN_OR_RETURN(const platform::Endpoints endpoints,
+                             platform::running_endpoints(platform::StateDir(options.state)));
+  for (int instance = 2; instance <= endpoints.orchestrators; ++instance)
+    targets.push_back({{first.address.host, endpoints.http_port_of(instance)}, first.token_file});
+  return targets;
+}
+
 AdminClient::AdminClient(const AdminTarget& target, crypto::Secret token, const base::Clock& clock)
     : clock_(clock),
       where_(target.address.host + ":" + std::to_string(target.address.port)),

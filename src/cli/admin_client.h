@@ -2,6 +2,7 @@
 
 #include <filesystem>
 #include <string>
+#include <vector>
 
 #include "absl/status/statusor.h"
 #include "base/clock.h"
@@ -25,6 +26,8 @@ struct AdminOptions {
 };
 // One sentence when there is none.
 absl::StatusOr<AdminTarget> find_admin(const AdminOptions& options);
+// The same, with every further orchestrator of a platform that runs here.
+absl::StatusOr<std::vector<AdminTarget>> find_admins(const AdminOptions& options);
 
 // An answer of /admin; problems are answers, too.
 struct AdminReply {
@@ -44,6 +47,7 @@ class AdminClient {
   // `if_match` may be empty.
   absl::StatusOr<AdminReply> post(const std::string& path, const json::Object& body,
                                   const std::string& if_match);
+  const std::string& where() const { return where_; }  // HOST:PORT
 
  private:
   AdminClient(const AdminTarget& target, crypto::Secret token, const base::Clock& clock);

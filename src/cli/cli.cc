@@ -14,7 +14,9 @@
 #include "cli/up_options.h"
 #include "platform/layout.h"
 #include "platform/with_database.h"
+#include "resilience/policy_file.h"
 #include "telemetry/log.h"
+#include "terminal/console.h"
 
 namespace bookstore::cli {
 namespace {
@@ -141,9 +143,29 @@ void add_check_shiviz(CLI::App& check, const ExitCode& exit_code) {
       "not.");
 }
 
+int check_policy_file(const std::filesystem::path& file) {
+  const auto policy = resilience::read_failure_policy(file);
+  if (!policy.ok()) return terminal::fail(policy.status());
+  std::printf("the failure policy '%s' is good: a shop would go by it\n", policy->name.c_str());
+  return 0;
+}
+
+void add_check_policy(CLI::App& check, const ExitCode& exit_code) {
+  auto file = std::make_shared<std::filesystem::path>();
+  CLI::App* const command =
+      check.add_subcommand("policy", "Would a shop take this file as its failure policy?");
+  command->add_option("file", *file, "a changed copy of data/failure_policy.json")
+      ->required()
+      ->type_name("FILE");
+  command->callback([=] { *exit_code = check_policy_file(*file); });
+  command->footer(
+      "Changes nothing. Exit code 0: it would; 1: it would not, and which place is wrong.");
+}
+
 void add_check(CLI::App& app, const ExitCode& exit_code) {
   CLI::App* const command = app.add_subcommand("check", "Compare a file with its rules.");
   command->require_subcommand(1);
+  add_check_policy(*command, exit_code);
   add_check_shiviz(*command, exit_code);
 }
 

@@ -9,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "base/status.h"
+#include "cli/complaint.h"
 #include "cli/orders_command.h"
 #include "cli/turned_away.h"
 #include "crypto/certificate.h"
@@ -31,11 +32,6 @@ constexpr base::DurationMs kGroupLookMs = 1'000;
 constexpr base::DurationMs kChangeMs = 10'000;
 constexpr base::DurationMs kCatchUpMs = 300'000;  // a new member gets every order
 constexpr base::DurationMs kGroupAgainMs = 200;
-
-int complain_of_group(const std::string& sentence, int exit_code) {
-  std::fprintf(stderr, "bookstorectl: %s\n", sentence.c_str());
-  return exit_code;
-}
 
 absl::Status choose_transport(const ClusterOptions& options) {
   using rpc::Transport;
@@ -181,9 +177,9 @@ std::optional<int> change(Group& group, executor::GroupChange what, uint64_t id,
   request.set_id(id);
   request.set_address(address);
   const auto reply = group.client().change_group(request, group.within(kChangeMs));
-  if (!reply.ok()) return complain_of_group(base::str(reply.status().message()), kCtlUnreachable);
+  if (!reply.ok()) return complain(base::str(reply.status().message()), kCtlUnreachable);
   if (reply->outcome() == executor::ADMIN_OUTCOME_DONE) return std::nullopt;
-  return complain_of_group(reply->refusal(), kCtlRefused);
+  return complain(reply->refusal(), kCtlRefused);
 }
 
 const GroupReport::Row* find_row(const GroupReport& report, uint64_t id) {
@@ -239,7 +235,7 @@ std::string unfit(Group& group, uint64_t id, const std::string& address) {
 
 int add(Group& group, uint64_t id, const std::string& address) {
   if (const std::string why = unfit(group, id, address); !why.empty()) {
-    return complain_of_group(why, kCtlRefused);
+    return complain(why, kCtlRefused);
   }
   if (const auto exit_code = change(group, executor::GROUP_CHANGE_ADD, id, address)) {
     return *exit_code;
@@ -249,7 +245,7 @@ int add(Group& group, uint64_t id, const std::string& address) {
     return row != nullptr && (row->role == "follower" || row->role == "leader");
   });
   if (votes) return kCtlDone;
-  return complain_of_group(
+  return complain(
       absl::StrCat("member ", id,
                    " belongs to the group and has not caught up yet: it gets its "
                    "vote when it has; 'bookstorectl cluster status' shows how far it is"),
@@ -260,7 +256,7 @@ int add(Group& group, uint64_t id, const std::string& address) {
 
 int cluster_status(const ClusterOptions& options) {
   const auto group = Group::find(options);
-  if (!group.ok()) return complain_of_group(base::str(group.status().message()), kCtlUnreachable);
+  if (!group.ok()) return complain(base::str(group.status().message()), kCtlUnreachable);
   const GroupReport report = (*group)->look_around();
   if (options.as_json) {
     std::puts(json::write(executor_client::to_json(report)).c_str());
@@ -272,7 +268,7 @@ int cluster_status(const ClusterOptions& options) {
 
 int cluster_why(const ClusterOptions& options) {
   const auto group = Group::find(options);
-  if (!group.ok()) return complain_of_group(base::str(group.status().message()), kCtlUnreachable);
+  if (!group.ok()) return complain(base::str(group.status().message()), kCtlUnreachable);
   const GroupReport report = (*group)->look_around();
   if (report.why.empty()) {
     std::printf("all is well: member %llu leads term %llu\n",
@@ -287,7 +283,7 @@ int cluster_why(const ClusterOptions& options) {
 
 int cluster_add(const ClusterOptions& options, uint64_t id, const std::string& address) {
   const auto group = Group::find(options);
-  if (!group.ok()) return complain_of_group(base::str(group.status().message()), kCtlUnreachable);
+  if (!group.ok()) return complain(base::str(group.status().message()), kCtlUnreachable);
   const int exit_code = add(**group, id, address);
   if (exit_code == kCtlDone)
     std::printf("member %llu votes\n", static_cast<unsigned long long>(id));
@@ -296,7 +292,7 @@ int cluster_add(const ClusterOptions& options, uint64_t id, const std::string& a
 
 int cluster_remove(const ClusterOptions& options, uint64_t id) {
   const auto group = Group::find(options);
-  if (!group.ok()) return complain_of_group(base::str(group.status().message()), kCtlUnreachable);
+  if (!group.ok()) return complain(base::str(group.status().message()), kCtlUnreachable);
   if (const auto exit_code = change(**group, executor::GROUP_CHANGE_REMOVE, id)) return *exit_code;
   std::printf("member %llu has left; stop its process and keep its folder away from the group\n",
               static_cast<unsigned long long>(id));
@@ -305,7 +301,7 @@ int cluster_remove(const ClusterOptions& options, uint64_t id) {
 
 int cluster_transfer(const ClusterOptions& options, uint64_t id) {
   const auto group = Group::find(options);
-  if (!group.ok()) return complain_of_group(base::str(group.status().message()), kCtlUnreachable);
+  if (!group.ok()) return complain(base::str(group.status().message()), kCtlUnreachable);
   if ((*group)->look().leader == id) {
     std::printf("member %llu leads already\n", static_cast<unsigned long long>(id));
     return kCtlDone;
@@ -314,10 +310,10 @@ int cluster_transfer(const ClusterOptions& options, uint64_t id) {
   const bool leads = wait_until(**group, id, kChangeMs,
                                 [id](const GroupReport& report) { return report.leader == id; });
   if (!leads) {
-    return complain_of_group(absl::StrCat("member ", id,
-                                          " did not take over in time; 'bookstorectl "
-                                          "cluster status' says who leads"),
-                             kCtlUnreachable);
+    return complain(absl::StrCat("member ", id,
+                                 " did not take over in time; 'bookstorectl "
+                                 "cluster status' says who leads"),
+                    kCtlUnreachable);
   }
   std::printf("member %llu leads\n", static_cast<unsigned long long>(id));
   return kCtlDone;
@@ -326,7 +322,7 @@ int cluster_transfer(const ClusterOptions& options, uint64_t id) {
 int cluster_replace(const ClusterOptions& options, uint64_t old_id, uint64_t id,
                     const std::string& address) {
   const auto group = Group::find(options);
-  if (!group.ok()) return complain_of_group(base::str(group.status().message()), kCtlUnreachable);
+  if (!group.ok()) return complain(base::str(group.status().message()), kCtlUnreachable);
   if (const int exit_code = add(**group, id, address); exit_code != kCtlDone) return exit_code;
   if (const auto exit_code = change(**group, executor::GROUP_CHANGE_REMOVE, old_id)) {
     return *exit_code;
@@ -339,15 +335,15 @@ int cluster_replace(const ClusterOptions& options, uint64_t old_id, uint64_t id,
 int cluster_configure(const ClusterOptions& options, std::optional<uint64_t> queue_capacity,
                       std::optional<uint32_t> executing_capacity) {
   const auto group = Group::find(options);
-  if (!group.ok()) return complain_of_group(base::str(group.status().message()), kCtlUnreachable);
+  if (!group.ok()) return complain(base::str(group.status().message()), kCtlUnreachable);
   executor::ConfigureRequest request;
   if (queue_capacity) request.set_queue_capacity(*queue_capacity);
   if (executing_capacity) request.set_executing_capacity(*executing_capacity);
   const auto reply = (*group)->client().configure(request, (*group)->within(kChangeMs));
   if (absl::IsInvalidArgument(reply.status())) {
-    return complain_of_group(base::str(reply.status().message()), kCtlUsage);
+    return complain(base::str(reply.status().message()), kCtlUsage);
   }
-  if (!reply.ok()) return complain_of_group(base::str(reply.status().message()), kCtlUnreachable);
+  if (!reply.ok()) return complain(base::str(reply.status().message()), kCtlUnreachable);
   std::printf("the queue holds %llu orders, %u are executed at once\n",
               static_cast<unsigned long long>(reply->queue_capacity()),
               reply->executing_capacity());

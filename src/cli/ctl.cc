@@ -4,6 +4,7 @@
 #include <cstdlib>
 #include <memory>
 
+#include "cli/breakers_command.h"
 #include "cli/ctl_cluster.h"
 #include "cli/orders_command.h"
 #include "telemetry/log.h"
@@ -48,7 +49,7 @@ void add_id(CLI::App& command, const CtlPtr& ctl) {
 }
 
 void add_said(CLI::App& command, const CtlPtr& ctl, bool reason_required) {
-  command.add_option("--reason", ctl->reason, "why; kept with the order, never shown to a shopper")
+  command.add_option("--reason", ctl->reason, "why; kept for operators, never shown to a shopper")
       ->required(reason_required)
       ->type_name("TEXT");
   command.add_option("--by", ctl->options.by, "who acts")->capture_default_str()->type_name("NAME");
@@ -142,6 +143,41 @@ void add_review(CLI::App& orders, const CtlPtr& ctl) {
       "was answered 'in review' and is not charged before an approval.");
 }
 
+void add_breaker_mode(CLI::App& breakers, const CtlPtr& ctl, const std::string& name,
+                      const std::string& mode, const std::string& purpose) {
+  CLI::App* const command = add(breakers, ctl, name, purpose);
+  command->add_option("breaker", ctl->id, "such as fraud/checkout or payment/execution")
+      ->required()
+      ->type_name("SERVICE/WORK");
+  add_said(*command, ctl, mode != "automatic");
+  command->callback(
+      [ctl, mode] { ctl->exit_code = breakers_set(ctl->options, ctl->id, mode, ctl->reason); });
+}
+
+void add_breakers(CLI::App& app, const CtlPtr& ctl) {
+  CLI::App* const breakers =
+      add(app, ctl, "breakers", "Which services are asked, and why not; decide it yourself.");
+  breakers->require_subcommand(0, 1);
+  breakers->callback([breakers, ctl] {
+    if (breakers->get_subcommands().empty()) ctl->exit_code = breakers_list(ctl->options);
+  });
+  add_breaker_mode(*breakers, ctl, "open", "forced_open", "Do not ask it, until it is released.");
+  add_breaker_mode(*breakers, ctl, "observe", "observing",
+                   "Ask it whatever happens, until it is released.");
+  add_breaker_mode(*breakers, ctl, "release", "automatic", "Let the shop decide again.");
+  breakers->footer(
+      "Without a subcommand: the list, with the calls of the last ten seconds. Work is 'checkout' "
+      "while a\n"
+      "shopper waits, 'execution' for accepted orders, 'browse' for readers, or 'background'. What "
+      "orders do\n"
+      "without a service, the failure policy says: verification/checkout and payment/checkout turn "
+      "every\n"
+      "new order away, execution lets accepted ones wait. Your word holds until the process that "
+      "heard it\n"
+      "ends; what shall last belongs in the policy's file.\n"
+      "  bookstorectl breakers open payment/execution --reason 'the provider is being changed'");
+}
+
 }  // namespace
 
 int run_ctl(int argc, const char* const* argv) {
@@ -163,6 +199,7 @@ int run_ctl(int argc, const char* const* argv) {
   add_retry(*orders, ctl);
   add_abort(*orders, ctl);
   add_review(*orders, ctl);
+  add_breakers(app, ctl);
   add_cluster(app, ctl->exit_code);
   try {
     app.parse(argc, argv);

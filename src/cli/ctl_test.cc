@@ -36,6 +36,8 @@ class CtlTest : public ::testing::Test {
     for (const std::string& path : {std::string("/admin/v1/orders"), order}) serve("GET", path);
     for (const char* action : {"approve", "decline", "retry", "abort"})
       serve("POST", order + "/" + action);
+    serve("GET", "/admin/v1/breakers");
+    serve("POST", "/admin/v1/breakers/{target}/{work}/{mode}");
     server_ = std::make_unique<http::Server>(http::Server::Config{.listen = "127.0.0.1:0"}, router_,
                                              clock_, random_);
     const auto port = server_->start();
@@ -164,6 +166,29 @@ TEST_F(CtlTest, NobodyThereIsAnotherExitCodeThanANo) {
   EXPECT_THAT(err_, HasSubstr("does not answer"));
   EXPECT_EQ(run({"orders", "list", "--state", "/nonexistent"}, false), kCtlUnreachable);
   EXPECT_THAT(err_, HasSubstr("no platform runs"));
+}
+
+TEST_F(CtlTest, BreakersSayWhyNobodyIsAskedAndHowThatEnds) {
+  get_.body = R"({"items":[
+      {"target":"fraud","work":"checkout","address":"a:1","state":"open","changes":[
+         {"state":"open","calls":20,"failures":12,"slow":0,"last_error":"gone\u001b[2J"}]},
+      {"target":"inventory","work":"execution","state":"forced_open","by_operator":false},
+      {"target":"payment","work":"execution","state":"forced_open","by_operator":true}]})";
+  EXPECT_EQ(run({"breakers"}), kCtlDone);
+  EXPECT_THAT(out_, HasSubstr("fraud/checkout at a:1: of 20 calls 12 failed"));
+  EXPECT_EQ(out_.find('\x1b'), std::string::npos);
+  EXPECT_THAT(out_, HasSubstr("inventory/execution: its `mode` in the failure policy's file"));
+  EXPECT_THAT(out_, HasSubstr("breakers release payment/execution"));
+
+  sent_.clear();
+  EXPECT_EQ(run({"breakers", "open", "payment/execution"}), kCtlUsage) << "without a reason";
+  EXPECT_EQ(run({"breakers", "release", "payment"}), kCtlUsage);
+  EXPECT_THAT(sent_, IsEmpty());
+  EXPECT_EQ(run({"breakers", "open", "payment/execution", "--reason", "new keys", "--by", "ada"}),
+            kCtlDone);
+  EXPECT_EQ(sent_.at(0).path, "/admin/v1/breakers/payment/execution/forced_open");
+  EXPECT_EQ(sent_.at(0).body, R"({"by":"ada","reason":"new keys"})");
+  EXPECT_THAT(out_, ::testing::Not(HasSubstr("fraud")));
 }
 
 }  // namespace

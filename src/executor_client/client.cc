@@ -6,6 +6,7 @@
 #include <thread>
 #include <utility>
 
+#include "rpc/breaker_wire.h"
 #include "rpc/error_detail.h"
 #include "telemetry/throttle.h"
 
@@ -75,6 +76,17 @@ absl::StatusOr<OrderView> view_of(const Members::Replies<GetOrder>& replies) {
 }
 
 }  // namespace
+
+const executor::StatusReply* leader_of(const std::vector<MemberStatus>& members) {
+  const executor::StatusReply* leader = nullptr;
+  for (const MemberStatus& member : members) {
+    const bool leads = member.status.ok() && member.status->leader();
+    if (leads && (leader == nullptr || member.status->term() > leader->term())) {
+      leader = &*member.status;
+    }
+  }
+  return leader;
+}
 
 Client::Client(Config config, const base::Clock& clock, base::Random& random)
     : config_(std::move(config)),
@@ -265,8 +277,10 @@ void keep_first_of_each(std::vector<MemberStatus>& statuses) {
 std::vector<MemberStatus> Client::status(const CallScope& scope) {
   if (someone_is_missing_) names_.look_up_again();
   const auto members = names_.members();
-  auto replies = members->ask_all(executor::kStatus, executor::StatusRequest(),
-                                  limited(scope, config_.probe_timeout_ms));
+  executor::StatusRequest request;
+  request.set_with_breakers(true);
+  auto replies =
+      members->ask_all(executor::kStatus, request, limited(scope, config_.probe_timeout_ms));
   std::vector<MemberStatus> statuses;
   for (size_t member = 0; member < replies.size(); ++member) {
     if (replies[member].ok()) {
@@ -285,7 +299,23 @@ std::vector<MemberStatus> Client::status(const CallScope& scope) {
       !leader.empty() && !members->find(leader))
     names_.learn(leader);
   keep_first_of_each(statuses);
+  keep_breakers(statuses);
   return statuses;
+}
+
+void Client::keep_breakers(const std::vector<MemberStatus>& statuses) {
+  const executor::StatusReply* const leader = leader_of(statuses);
+  if (leader == nullptr) return;
+  const std::lock_guard lock(mutex_);
+  execution_breakers_.clear();
+  for (const auto& breaker : leader->breakers()) {
+    if (auto report = rpc::read_breaker(breaker)) execution_breakers_.push_back(*std::move(report));
+  }
+}
+
+std::vector<rpc::BreakerReport> Client::execution_breakers() const {
+  const std::lock_guard lock(mutex_);
+  return execution_breakers_;
 }
 
 absl::StatusOr<executor::DescribeOrderReply> Client::describe_order(const std::string& order_id,

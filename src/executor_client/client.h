@@ -2,6 +2,7 @@
 
 #include <atomic>
 #include <cstdint>
+#include <mutex>
 #include <optional>
 #include <string>
 #include <vector>
@@ -60,6 +61,8 @@ struct MemberStatus {
   std::string address;
   absl::StatusOr<contracts::executor::StatusReply> status;
 };
+// Of those who say that they lead, the one of the latest term; null: nobody does.
+const contracts::executor::StatusReply* leader_of(const std::vector<MemberStatus>& members);
 
 // This process's way to the executor cluster: finds the leader, submits, reads. A call blocks its
 // thread, until its deadline at the latest. Any thread.
@@ -118,6 +121,10 @@ class Client {
       const contracts::executor::ChangeGroupRequest& request, const CallScope& scope);
   absl::StatusOr<contracts::executor::ConfigureReply> configure(
       const contracts::executor::ConfigureRequest& request, const CallScope& scope);
+  // Tells every member; `target`: inventory or payment, `mode` as the failure policy spells it.
+  // Unavailable: none that leads has heard it, though others may have.
+  absl::Status set_execution_breaker(const std::string& target, std::string_view mode,
+                                     const CallScope& scope);
   // All that is known of one order, from the leader if it answers, else from the member that has
   // applied most. Unavailable when none answered.
   absl::StatusOr<contracts::executor::DescribeOrderReply> describe_order(
@@ -133,6 +140,8 @@ class Client {
   std::string leader() const;
   // Of each member.
   std::vector<rpc::BreakerReport> breakers() const;
+  // The leader's own, for inventory and payment, as of the last status() that found a leader.
+  std::vector<rpc::BreakerReport> execution_breakers() const;
   Counters counters() const { return {submits_, accepted_, known_, refused_, unknown_}; }
 
  private:
@@ -160,12 +169,15 @@ class Client {
                                                const CallScope& scope);
   absl::StatusOr<AdminResult> administer(const AdminMethod& method, const std::string& order_id,
                                          const CallScope& scope);
+  void keep_breakers(const std::vector<MemberStatus>& statuses);
   rpc::CallOptions limited(const CallScope& scope, base::DurationMs timeout_ms) const;
 
   const Config config_;
   const base::Clock& clock_;
   std::atomic<uint64_t> submits_{0}, accepted_{0}, known_{0}, refused_{0}, unknown_{0};
   std::atomic<bool> someone_is_missing_{false};  // when status() last asked
+  mutable std::mutex mutex_;                     // guards execution_breakers_
+  std::vector<rpc::BreakerReport> execution_breakers_;
   MemberNames names_;  // last: what its members' calls end with uses the rest
 };
 

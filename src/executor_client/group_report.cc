@@ -16,17 +16,6 @@ using Row = GroupReport::Row;
 // So many entries are on their way to a member that keeps up.
 constexpr uint64_t kFarBehind = 1'000;
 
-const executor::StatusReply* leader_of(const std::vector<MemberStatus>& members) {
-  const executor::StatusReply* leader = nullptr;
-  for (const MemberStatus& member : members) {
-    const bool leads = member.status.ok() && member.status->leader();
-    if (leads && (leader == nullptr || member.status->term() > leader->term())) {
-      leader = &*member.status;
-    }
-  }
-  return leader;
-}
-
 const executor::Member* named(const executor::StatusReply* leader, uint64_t id) {
   if (leader == nullptr) return nullptr;
   for (const executor::Member& member : leader->members()) {
@@ -78,13 +67,36 @@ Row row_of(const executor::StatusReply& status, const std::string& address,
   return row;
 }
 
-// The supervisor starts again what has ended, and a process that hangs has not.
-void explain_pause(GroupReport& report, std::string_view participant) {
-  report.why.push_back(absl::StrCat(
-      base::absl_view(participant),
-      " does not answer: accepted orders wait until it does. ./bookstore status shows whether it "
-      "lacks the database, or hangs (then kill -9 has it started again); if it is ready, look for "
-      "forced_open in the failure policy"));
+// "forced_open" or "observing" where a person has decided about the member's breaker; else empty.
+std::string decided(const executor::StatusReply& status, const std::string& participant) {
+  for (const auto& breaker : status.breakers()) {
+    const bool by_a_person = breaker.state() == "forced_open" || breaker.state() == "observing";
+    if (breaker.target() == participant && by_a_person) return breaker.state();
+  }
+  return "";
+}
+
+void explain_participant(GroupReport& report, const std::vector<MemberStatus>& members,
+                         const std::string& participant, bool paused) {
+  const std::string at_leader = decided(*leader_of(members), participant);
+  if (at_leader == "forced_open") {
+    report.why.push_back(absl::StrCat(participant,
+                                      " is switched off by a person: accepted orders wait until "
+                                      "that ends ('./bookstore breakers' says how)"));
+  } else if (paused) {
+    // The supervisor starts again what has ended, and a process that hangs has not.
+    report.why.push_back(absl::StrCat(
+        participant,
+        " does not answer: accepted orders wait until it does. ./bookstore status shows whether it "
+        "lacks the database, or hangs (then kill -9 has it started again)"));
+  }
+  for (const MemberStatus& member : members) {
+    if (!member.status.ok() || decided(*member.status, participant) == at_leader) continue;
+    report.why.push_back(absl::StrCat(
+        "member ", member.status->member(),
+        " was away or has been restarted since a person decided about ", participant,
+        "/execution, and would do otherwise if it led: say it again by './bookstore breakers'"));
+  }
 }
 
 void explain(GroupReport& report, size_t voters, size_t answering,
@@ -128,9 +140,9 @@ GroupReport report_group(const std::vector<MemberStatus>& members) {
     report.executing = leader->executing();
     report.parked = leader->parked();
     report.format = leader->format();
+    explain_participant(report, members, "inventory", leader->inventory_paused());
+    explain_participant(report, members, "payment", leader->payment_paused());
   }
-  if (leader != nullptr && leader->inventory_paused()) explain_pause(report, "inventory");
-  if (leader != nullptr && leader->payment_paused()) explain_pause(report, "payment");
   std::map<uint64_t, executor::Member> group = group_of(members);
   size_t voters = 0, answering = 0;
   for (const auto& [id, member] : group) voters += member.role() == executor::MEMBER_ROLE_VOTER;

@@ -19,22 +19,6 @@ constexpr base::DurationMs kHourMs = 3'600'000;
 // An order's last lines are written a moment after its row.
 constexpr base::DurationMs kAfterwardsMs = 2'000;
 
-std::string_view name_of(CircuitBreaker::State state) {
-  switch (state) {
-    case CircuitBreaker::State::kClosed:
-      return "closed";
-    case CircuitBreaker::State::kOpen:
-      return "open";
-    case CircuitBreaker::State::kHalfOpen:
-      return "half_open";
-    case CircuitBreaker::State::kForcedOpen:
-      return "forced_open";
-    case CircuitBreaker::State::kObserving:
-      return "observing";
-  }
-  return "";
-}
-
 template <class Items, class ToJson>
 void answer_items(http::Exchange& exchange, const Items& items, const ToJson& to_json) {
   json::Array array;
@@ -46,7 +30,7 @@ void answer_items(http::Exchange& exchange, const Items& items, const ToJson& to
 
 json::Object change_json(const rpc::BreakerReport::Change& change) {
   return {{"at", base::format_rfc3339(change.at_ms)},
-          {"state", name_of(change.change.to)},
+          {"state", resilience::to_text(change.change.to)},
           {"calls", change.change.calls},
           {"failures", change.change.failures},
           {"slow", change.change.slow},
@@ -81,7 +65,8 @@ json::Object breaker_json(const rpc::BreakerReport& breaker, base::WallMs since_
           {"work", resilience::to_text(breaker.work)},
           {"name", breaker.name},
           {"address", breaker.address},
-          {"state", name_of(now.state)},
+          {"state", resilience::to_text(now.state)},
+          {"by_operator", breaker.by_operator},
           {"since", breaker.since_ms == 0 ? json::Value(nullptr)
                                           : json::Value(base::format_rfc3339(breaker.since_ms))},
           {"calls", now.calls},
@@ -125,6 +110,8 @@ void add_console_routes(http::Router& router, const Shop& shop) {
                  const auto its = service->breakers();
                  breakers.insert(breakers.end(), its.begin(), its.end());
                }
+               const auto executors = shop.executor.execution_breakers();
+               breakers.insert(breakers.end(), executors.begin(), executors.end());
                const base::WallMs since_ms = shop.clock.wall_ms() - kHourMs;
                answer_items(*exchange, breakers, [since_ms](const rpc::BreakerReport& breaker) {
                  return breaker_json(breaker, since_ms);

@@ -3,6 +3,7 @@
 #include <pthread.h>
 
 #include <algorithm>
+#include <set>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
@@ -94,12 +95,14 @@ Dependencies::~Dependencies() {
 
 std::string spared_reason(const rpc::BreakerReport& breaker) {
   using State = resilience::CircuitBreaker::State;
-  const std::string mode = absl::StrCat("POST /admin/v1/breakers/", breaker.peer, "/",
-                                        base::absl_view(resilience::to_text(breaker.work)));
-  if (breaker.now.state == State::kForcedOpen)
+  if (breaker.now.state == State::kForcedOpen) {
+    const std::string release =
+        absl::StrCat("'./bookstore breakers release ", breaker.peer, "/",
+                     base::absl_view(resilience::to_text(breaker.work)), "' ends that");
     return absl::StrCat(
-        "no order is sent there: an operator has forced the breaker open, ", mode,
-        "/automatic ends that, unless it is the `mode` in the failure policy's file");
+        "no order is sent there: an operator has forced the breaker open, ",
+        breaker.by_operator ? release : "by the `mode` in the failure policy's file");
+  }
   if (breaker.now.state != State::kOpen || breaker.now.trial_in_ms == 0) return "";
   return absl::StrCat("no order is sent there for another ", breaker.now.trial_in_ms,
                       " ms: too many calls failed or were slow");
@@ -115,21 +118,27 @@ std::string spared_reason(const rpc::Client& service) {
   return reason;
 }
 
-std::vector<std::string> switched_off(const resilience::PolicyInForce& policies) {
-  std::vector<std::string> names;
+std::vector<std::string> switched_off(const resilience::PolicyInForce& policies,
+                                      const std::vector<rpc::BreakerReport>& of_execution) {
+  std::set<resilience::FailurePolicy::Target> targets;
   for (const auto policy = policies.now(); const auto& [target, call] : policy->calls) {
     if (policies.of(target).breaker.mode == resilience::PolicyInForce::Mode::kForcedOpen)
-      names.push_back(target.first + "/" + std::string(resilience::to_text(target.second)));
+      targets.insert(target);
   }
+  for (const rpc::BreakerReport& breaker : of_execution) {
+    if (breaker.now.state == resilience::CircuitBreaker::State::kForcedOpen)
+      targets.emplace(breaker.peer, breaker.work);
+  }
+  std::vector<std::string> names;
+  for (const auto& [service, work] : targets)
+    names.push_back(service + "/" + std::string(resilience::to_text(work)));
   return names;
 }
 
-std::string switched_off_remark(const resilience::PolicyInForce& policies) {
-  const std::vector<std::string> names = switched_off(policies);
+std::string switched_off_remark(const std::vector<std::string>& names) {
   if (names.empty()) return "";
   return absl::StrCat("a person has forced open ", absl::StrJoin(names, ", "),
-                      "; end that where it was said: under Breakers at the console, or by the "
-                      "`mode` in the failure policy's file");
+                      "; './bookstore breakers' and Breakers at the console say how that ends");
 }
 
 namespace {

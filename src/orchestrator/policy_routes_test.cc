@@ -53,10 +53,16 @@ TEST_F(PolicyRoutesTest, AnOperatorForcesABreakerAndReleasesIt) {
   EXPECT_EQ(policies_.of(fraud).breaker.mode, resilience::PolicyInForce::Mode::kAutomatic);
 }
 
-TEST_F(PolicyRoutesTest, WhatIsNoBreakerOfThisProcessIsNotFound) {
+TEST_F(PolicyRoutesTest, WhatIsNoBreakerIsNotFound) {
   for (const char* path : {"breakers/frod/checkout/forced_open", "breakers/fraud/browse/observing",
-                           "breakers/fraud/checkout/ajar", "breakers/payment/execution/observing"})
+                           "breakers/fraud/checkout/ajar", "breakers/fraud/execution/observing"})
     EXPECT_EQ(ask("POST", path).status, 404) << path;
+  EXPECT_TRUE(policies_.forced().empty());
+}
+
+TEST_F(PolicyRoutesTest, WhatNoLeadingExecutorHasHeardIsNotCalledDone) {
+  const auto answer = ask("POST", "breakers/payment/execution/forced_open");
+  EXPECT_EQ(code(answer), "no_leader");
   EXPECT_TRUE(policies_.forced().empty());
 }
 

@@ -11,7 +11,7 @@ constexpr checkout::ProblemKind kKinds[] = {
     {"unsupported_media_type", 415, "The body must be application/json", false, 0},
     {"no_such_order", 404, "There is no such order", false, 0},
     {"no_such_book", 404, "There is no such book", false, 0},
-    {"no_such_breaker", 404, "This process has no such circuit breaker", false, 0},
+    {"no_such_breaker", 404, "There is no such circuit breaker", false, 0},
     {"no_such_cover", 404, "There is no such cover", false, 0},
     {"customer_token_missing", 401, "The customer token of a checkout is needed", false, 0},
     {"customer_token_invalid", 401, "The customer token is not valid (any more)", false, 0},

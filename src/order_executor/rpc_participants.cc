@@ -102,14 +102,36 @@ void call_with(rpc::Client& client, const M& method, const OutgoingCall& call,
               });
 }
 
+rpc::Client::Config participant_config(std::string name, std::vector<std::string> addresses,
+                                       const resilience::PolicyInForce* policies) {
+  return {.peer = std::move(name),
+          .addresses = std::move(addresses),
+          .policies = policies,
+          .main_work = resilience::Work::kExecution};
+}
+
 }  // namespace
 
 RpcParticipants::RpcParticipants(const Config& config, const base::Clock& clock,
                                  base::Random& random)
     : timeout_ms_(config.timeout_ms),
+      policies_(*config.policies),
       clock_(clock),
-      inventory_({"inventory", config.inventory}, clock, random),
-      payment_({"payment", config.payment}, clock, random) {}
+      inventory_(participant_config("inventory", config.inventory, config.policies), clock, random),
+      payment_(participant_config("payment", config.payment, config.policies), clock, random) {}
+
+std::vector<rpc::BreakerReport> RpcParticipants::breakers() const {
+  std::vector<rpc::BreakerReport> breakers = inventory_.breakers();
+  for (rpc::BreakerReport& breaker : payment_.breakers()) breakers.push_back(std::move(breaker));
+  return breakers;
+}
+
+bool RpcParticipants::set_breaker(const std::string& target,
+                                  resilience::CircuitBreaker::Mode mode) {
+  if (target != inventory_.peer() && target != payment_.peer()) return false;
+  policies_.force({target, resilience::Work::kExecution}, mode);
+  return true;
+}
 
 void RpcParticipants::call(const OutgoingCall& call, Done done) {
   // The coordinator asks again by itself, with a back-off of its own.

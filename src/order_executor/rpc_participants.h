@@ -18,6 +18,7 @@ class RpcParticipants final : public Participants {
     std::vector<std::string> payment;
     // Payment answers PENDING after 1.5 s of a silent provider; later than this is no answer.
     base::DurationMs timeout_ms = 2'000;
+    resilience::PolicyInForce* policies = &resilience::PolicyInForce::of_process();
   };
   RpcParticipants(const Config& config, const base::Clock& clock, base::Random& random);
 
@@ -26,8 +27,14 @@ class RpcParticipants final : public Participants {
   const rpc::Client& inventory() const { return inventory_; }
   const rpc::Client& payment() const { return payment_; }
 
+  // For operators. Any thread.
+  std::vector<rpc::BreakerReport> breakers() const;
+  // False: `target` is no participant.
+  bool set_breaker(const std::string& target, resilience::CircuitBreaker::Mode mode);
+
  private:
   const base::DurationMs timeout_ms_;
+  resilience::PolicyInForce& policies_;
   const base::Clock& clock_;
   rpc::Client inventory_;
   rpc::Client payment_;

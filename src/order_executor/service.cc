@@ -4,7 +4,10 @@
 #include "base/status.h"
 #include "order_executor/wire.h"
 #include "process/version.h"
+#include "resilience/policy_file.h"
+#include "rpc/breaker_wire.h"
 #include "rpc/error_detail.h"
+#include "telemetry/log.h"
 
 namespace bookstore::order_executor {
 namespace {
@@ -152,7 +155,7 @@ void add_submit(rpc::Server& server, Node& node) {
       });
 }
 
-void add_reads(rpc::Server& server, Node& node) {
+void add_get_order(rpc::Server& server, Node& node) {
   server.handle_async(
       wire::kGetOrder, [&node](std::shared_ptr<rpc::ServerCall>, wire::GetOrderRequest request,
                                std::function<void(absl::StatusOr<wire::GetOrderReply>)> respond) {
@@ -164,11 +167,36 @@ void add_reads(rpc::Server& server, Node& node) {
           respond(timed(node, std::move(reply)));
         });
       });
-  server.handle_async(wire::kStatus,
-                      [&node](std::shared_ptr<rpc::ServerCall>, wire::StatusRequest,
-                              std::function<void(absl::StatusOr<wire::StatusReply>)> respond) {
-                        respond(timed(node, write(node.status())));
-                      });
+}
+
+void add_status(rpc::Server& server, Node& node, const RpcParticipants& participants) {
+  server.handle_async(
+      wire::kStatus,
+      [&node, &participants](std::shared_ptr<rpc::ServerCall>, wire::StatusRequest request,
+                             std::function<void(absl::StatusOr<wire::StatusReply>)> respond) {
+        wire::StatusReply reply = write(node.status());
+        if (request.with_breakers()) {
+          for (const rpc::BreakerReport& breaker : participants.breakers())
+            *reply.add_breakers() = rpc::write_breaker(breaker);
+        }
+        respond(timed(node, std::move(reply)));
+      });
+}
+
+void add_set_breaker(rpc::Server& server, Node& node, RpcParticipants& participants) {
+  server.handle_async(
+      wire::kSetBreaker,
+      [&node, &participants](std::shared_ptr<rpc::ServerCall>, wire::SetBreakerRequest request,
+                             std::function<void(absl::StatusOr<wire::SetBreakerReply>)> respond) {
+        const auto mode = resilience::mode_from_text(request.mode());
+        if (!mode || !participants.set_breaker(request.target(), *mode))
+          return respond(wrong("inventory or payment is automatic, forced_open or observing"));
+        telemetry::log(telemetry::Level::kWarning, "breaker_set",
+                       {{"peer", request.target()}, {"mode", request.mode()}});
+        wire::SetBreakerReply reply;
+        reply.set_leader(node.status().leader);
+        respond(reply);
+      });
 }
 
 }  // namespace
@@ -199,9 +227,11 @@ absl::StatusOr<Submit> read_submit(const wire::SubmitRequest& request,
   return submit;
 }
 
-void add_service(rpc::Server& server, Node& node) {
+void add_service(rpc::Server& server, Node& node, RpcParticipants& participants) {
   add_submit(server, node);
-  add_reads(server, node);
+  add_get_order(server, node);
+  add_status(server, node, participants);
+  add_set_breaker(server, node, participants);
   add_admin(server, node);
   add_group(server, node);
 }

@@ -4,13 +4,15 @@
 
 #include "contracts/methods.h"
 #include "order_executor/node.h"
+#include "order_executor/rpc_participants.h"
 #include "rpc/server.h"
 
 namespace bookstore::order_executor {
 
-// The gRPC face of the node: bookstore.order_executor.v1.OrderExecutor. `node` outlives the
-// server's last call. Before server.start().
-void add_service(rpc::Server& server, Node& node);
+// The gRPC face of the node: bookstore.order_executor.v1.OrderExecutor. `node` and
+// `participants`, whose breakers operators see and set, outlive the server's last call. Before
+// server.start().
+void add_service(rpc::Server& server, Node& node, RpcParticipants& participants);
 
 // Its part for operators; add_service() adds it.
 void add_admin(rpc::Server& server, Node& node);

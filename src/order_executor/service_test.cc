@@ -5,6 +5,7 @@
 
 #include <future>
 
+#include "rpc/breaker_wire.h"
 #include "rpc/client.h"
 #include "rpc/error_detail.h"
 #include "tests/fakes/order_executor/simulated_disk.h"
@@ -26,7 +27,7 @@ class ServiceTest : public testing::Test {
     std::vector<std::string> notes;
     ASSERT_TRUE(node_.start([](const auto&) {}, [](const auto&) {}, notes).ok());
     node_.on_database({clock_.wall_ms(), clock_.wall_ms()});
-    add_service(server_, node_);
+    add_service(server_, node_, guarded_);
     const auto port = server_.start();
     ASSERT_TRUE(port.ok()) << port.status();
     client_ = std::make_unique<rpc::Client>(
@@ -60,6 +61,11 @@ class ServiceTest : public testing::Test {
   base::SystemClock clock_;
   base::SystemRandom random_;
   SilentParticipants participants_;
+  resilience::PolicyInForce policies_;
+  RpcParticipants guarded_{
+      {.inventory = {"127.0.0.1:1"}, .payment = {"127.0.0.1:1"}, .policies = &policies_},
+      clock_,
+      random_};
   Node node_{{}, std::make_unique<SimulatedDisk>(1), participants_, clock_};
   rpc::Server server_{{.listen = "127.0.0.1:0"}, clock_};
   std::unique_ptr<rpc::Client> client_;
@@ -194,6 +200,34 @@ TEST_F(ServiceTest, EveryReplyTellsTheTimeThatAnAcceptBeforeIsReckonedFrom) {
   EXPECT_GT(submitted->time_ms(), clock_.wall_ms() - 60'000);
   EXPECT_GE(got->time_ms(), submitted->time_ms());
   EXPECT_GE(status->time_ms(), got->time_ms());
+}
+
+TEST_F(ServiceTest, AnOperatorSwitchesPaymentOffAndOnAgain) {
+  using State = resilience::CircuitBreaker::State;
+  const auto say = [&](const std::string& target, const std::string& mode) {
+    wire::SetBreakerRequest word;
+    word.set_target(target);
+    word.set_mode(mode);
+    return client_->call_and_wait(wire::kSetBreaker, word, within(10'000)).status().code();
+  };
+  const auto states = [&] {
+    wire::StatusRequest asked;
+    asked.set_with_breakers(true);
+    const auto status = client_->call_and_wait(wire::kStatus, asked, within(10'000));
+    std::map<std::string, State> by_target;
+    for (const auto& breaker : status.value().breakers())
+      by_target[breaker.target()] = rpc::read_breaker(breaker).value().now.state;
+    return by_target;
+  };
+  const auto at_first = states();
+  EXPECT_EQ(at_first.size(), 2u) << "before any order, too";
+  ASSERT_EQ(say("payment", "forced_open"), absl::StatusCode::kOk);
+  EXPECT_EQ(states().at("payment"), State::kForcedOpen);
+  EXPECT_EQ(states().at("inventory"), State::kClosed);
+  EXPECT_EQ(say("fraud", "forced_open"), absl::StatusCode::kInvalidArgument);
+  EXPECT_EQ(say("payment", "ajar"), absl::StatusCode::kInvalidArgument);
+  ASSERT_EQ(say("payment", "automatic"), absl::StatusCode::kOk);
+  EXPECT_EQ(states(), at_first);
 }
 
 }  // namespace

@@ -20,6 +20,22 @@ CircuitBreaker::State first_state(CircuitBreaker::Mode mode) {
 
 }  // namespace
 
+std::string_view to_text(CircuitBreaker::State state) {
+  switch (state) {
+    case CircuitBreaker::State::kClosed:
+      return "closed";
+    case CircuitBreaker::State::kOpen:
+      return "open";
+    case CircuitBreaker::State::kHalfOpen:
+      return "half_open";
+    case CircuitBreaker::State::kForcedOpen:
+      return "forced_open";
+    case CircuitBreaker::State::kObserving:
+      return "observing";
+  }
+  return "";
+}
+
 CircuitBreaker::CircuitBreaker(const Config& config) : config_(config) {
   enter_locked(first_state(config.mode));
 }

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <mutex>
 #include <optional>
+#include <string_view>
 
 #include "base/clock.h"
 #include "base/random.h"
@@ -43,7 +44,9 @@ class CircuitBreaker {
   static constexpr int64_t kTrialsMax = 16;
 
   enum class State { kClosed, kOpen, kHalfOpen, kForcedOpen, kObserving };
-  // kSilence: a failure that took all the time its caller had. kIgnored: our own cancellation.
+  static constexpr std::array kStates = {State::kClosed, State::kOpen, State::kHalfOpen,
+                                         State::kForcedOpen, State::kObserving};
+  // kSilence: a failure that took all the time its caller had. kIgnored: our own doing.
   enum class Outcome { kSuccess, kFailure, kSilence, kIgnored };
 
   struct Permit {
@@ -137,5 +140,7 @@ class CircuitBreaker {
   int64_t good_trials_ = 0;
   std::array<Bucket, kBuckets> buckets_{};
 };
+
+std::string_view to_text(CircuitBreaker::State state);
 
 }  // namespace bookstore::resilience

@@ -58,6 +58,7 @@ std::string PolicyInForce::complaint() const {
 }
 
 void PolicyInForce::force(const Target& target, Mode mode) {
+  if (mode == Mode::kAutomatic) return release(target);
   const std::lock_guard lock(mutex_);
   forced_[target] = mode;
   ++version_;

@@ -74,7 +74,8 @@ class PolicyInForce {
   void refuse(std::string why);
   std::string complaint() const;
 
-  // An operator's word over the file's, until it is released or the process ends.
+  // An operator's word over the file's, until it is released or the process ends. kAutomatic
+  // releases it.
   void force(const Target& target, Mode mode);
   void release(const Target& target);
   std::map<Target, Mode> forced() const;

@@ -8,6 +8,8 @@ namespace {
 
 // A caller reports a little after its call's deadline.
 constexpr base::DurationMs kReportMs = 1'000;
+// A well process on a busy machine can be silent for less.
+constexpr base::DurationMs kTellingSilenceMs = 100;
 
 }  // namespace
 
@@ -43,8 +45,9 @@ Guard::Admission Guard::admit(base::DurationMs left_ms, bool long_poll, base::St
   follow(now_ms);
   Admission admission;
   if (left_ms <= 0 || left_ms < least_ms_.load(std::memory_order_relaxed)) return admission;
-  admission.time_ms =
-      long_poll ? left_ms : std::min(left_ms, deadline_ms_.load(std::memory_order_relaxed));
+  const base::DurationMs own_ms = deadline_ms_.load(std::memory_order_relaxed);
+  admission.time_ms = long_poll ? left_ms : std::min(left_ms, own_ms);
+  admission.hurried = left_ms < std::min(own_ms, kTellingSilenceMs);
   admission.permit = breaker_.acquire(now_ms, admission.time_ms + kReportMs);
   if (admission.permit) budget_.on_call(retry_percent_.load(std::memory_order_relaxed));
   return admission;

@@ -22,6 +22,9 @@ class Guard {
   struct Admission {
     base::DurationMs time_ms = 0;  // of the call: what it has, and what it may have
     std::optional<CircuitBreaker::Permit> permit;
+    // Its caller has lost his time elsewhere: when this call runs out of it, the target is not to
+    // blame.
+    bool hurried = false;
   };
   // `left_ms`: what is left of its caller's time. No permit: spared by the breaker or, with
   // `time_ms` 0, too late to be of any use.

@@ -26,6 +26,7 @@ struct BreakerReport {
   std::string address;
   resilience::Work work = resilience::Work::kCheckout;
   resilience::CircuitBreaker::View now;
+  bool by_operator = false;     // the state is his word, and neither the calls' nor the file's
   base::WallMs since_ms = 0;    // of the state; 0: it never tripped
   std::vector<Change> changes;  // oldest first
 };

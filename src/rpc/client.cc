@@ -176,6 +176,7 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
     const auto admission = line().guard.admit(options_.deadline.remaining_ms(client_->clock_),
                                               options_.long_poll, now_ms);
     permit_ = admission.permit;
+    hurried_ = admission.hurried;
     if (permit_) {
       ++instance_->tally.under_way;
       options_.deadline = options_.deadline.at_most(client_->clock_, admission.time_ms);
@@ -341,6 +342,7 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
                                         .status = status,
                                         .attempts = attempts_,
                                         .cancelled_by_us = by_us,
+                                        .hurried = hurried_,
                                         .long_poll = options_.long_poll});
   }
 
@@ -348,6 +350,7 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
   const resilience::Work work_;
   Instance* instance_;             // that is asked now
   bool known_to_be_gone_ = false;  // when it was first asked
+  bool hurried_ = false;
   const std::string method_;
   const std::string name_;
   const grpc::ByteBuffer request_;

@@ -45,6 +45,8 @@ class Client {
     std::string role = {};
     std::shared_ptr<const Transport> transport = Transport::of_process();
     const resilience::PolicyInForce* policies = &resilience::PolicyInForce::of_process();
+    // Its breaker is reported from the start, those of other work once they are used or forced.
+    resilience::Work main_work = resilience::Work::kCheckout;
   };
   struct Counters {
     uint64_t calls = 0, failures = 0, retries = 0, hedges = 0, refused_by_breaker = 0,
@@ -94,7 +96,7 @@ class Client {
   const std::vector<Peer>& peers() const;
   // The address at which a new order is begun (choice.h); `but_not`: where it was begun before.
   const std::string& choose(std::string_view but_not = {}) const;
-  // Of each process; of checkout's calls first, then of other kinds of work that it was asked for.
+  // Of each process, by kind of work.
   std::vector<BreakerReport> breakers() const;
   Counters counters() const;             // of all
   Counters counters(size_t peer) const;  // of one of peers()

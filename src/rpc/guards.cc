@@ -17,11 +17,11 @@ constexpr base::DurationMs kFailedEveryMs = 5'000;  // a line a peer
 
 // What counts against a peer: that it could not be reached or could not cope. A refusal of our
 // request is an answer like any other.
-CircuitBreaker::Outcome outcome_of(const absl::Status& status, bool cancelled_by_us) {
-  if (cancelled_by_us) return CircuitBreaker::Outcome::kIgnored;
-  switch (status.code()) {
+CircuitBreaker::Outcome outcome_of(const Guards::Ended& ended) {
+  if (ended.cancelled_by_us) return CircuitBreaker::Outcome::kIgnored;
+  switch (ended.status.code()) {
     case absl::StatusCode::kDeadlineExceeded:
-      return CircuitBreaker::Outcome::kSilence;
+      return ended.hurried ? CircuitBreaker::Outcome::kIgnored : CircuitBreaker::Outcome::kSilence;
     case absl::StatusCode::kUnavailable:
     case absl::StatusCode::kInternal:
     case absl::StatusCode::kUnknown:
@@ -62,7 +62,7 @@ bool Guards::lets_pass(Work work, base::SteadyMs now_ms) const {
 
 void Guards::report(Line& line, Ended ended) {
   const base::SteadyMs now_ms = clock_.steady_ms();
-  const auto outcome = outcome_of(ended.status, ended.cancelled_by_us);
+  const auto outcome = outcome_of(ended);
   if (outcome == CircuitBreaker::Outcome::kFailure ||
       outcome == CircuitBreaker::Outcome::kSilence) {
     const base::DurationMs took_ms = now_ms - ended.permit.started_at_ms;
@@ -83,16 +83,19 @@ void Guards::report(Line& line, Ended ended) {
 
 std::vector<BreakerReport> Guards::reports() {
   const base::SteadyMs now_ms = clock_.steady_ms();
+  const auto forced = config_.policies->forced();
   std::vector<BreakerReport> reports;
   for (Line& line : lines_) {
     const Work work = line.guard.target().second;
-    if (!line.used && work != Work::kCheckout) continue;
+    const bool by_operator = forced.contains(line.guard.target());
+    if (!line.used && work != config_.main_work && !by_operator) continue;
     line.guard.follow(now_ms);
     BreakerReport report{.peer = config_.peer,
                          .name = peer_.name,
                          .address = peer_.address,
                          .work = work,
                          .now = line.guard.breaker().view(now_ms),
+                         .by_operator = by_operator,
                          .changes = line.changes.latest()};
     if (report.now.since_ms) report.since_ms = clock_.wall_ms() - (now_ms - *report.now.since_ms);
     reports.push_back(std::move(report));

@@ -40,6 +40,7 @@ class Guards {
     const absl::Status& status;
     int attempts = 0;
     bool cancelled_by_us = false;
+    bool hurried = false;  // see resilience::Guard::Admission
     bool long_poll = false;
   };
   // To the breaker and, where the peer has failed, to the log.

@@ -161,6 +161,22 @@ TEST_F(RpcTest, TheDeadlineEndsACallWhoseHandlerIsSilent) {
   release.count_down();
 }
 
+TEST_F(RpcTest, WhoHadHardlyAnyTimeLeftBlamesNobodyForIt) {
+  std::latch release(1);
+  const HandlersEnd handlers_end{server_};
+  serve([&](ServerCall&) {
+    release.wait();
+    return scored(0);
+  });
+  const auto failures_after = [&](base::DurationMs left_ms) {
+    EXPECT_FALSE(client_->call_and_wait(fraud::kScoreOrder, {}, within(left_ms)).ok());
+    return client_->breakers().at(0).now.failures;
+  };
+  EXPECT_EQ(failures_after(30), 0u);
+  EXPECT_EQ(failures_after(300), 1u);
+  release.count_down();
+}
+
 TEST_F(RpcTest, ACallThatIsCancelledOrComesTooLateIsToldOnBothSides) {
   std::latch entered(1);
   std::atomic<bool> first_entered{false};

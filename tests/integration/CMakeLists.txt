@@ -39,3 +39,6 @@ bookstore_test(NAME integration_recommendations_test LABELS fast database integr
 
 bookstore_test(NAME integration_tls_test LABELS fast database integration TIMEOUT 300
   DEPS integration_harness SRCS tls_test.cc)
+
+bookstore_test(NAME integration_breakers_test LABELS fast database integration TIMEOUT 300
+  DEPS integration_harness SRCS breakers_test.cc)

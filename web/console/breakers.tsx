@@ -9,7 +9,7 @@ import { nameOf, type Cluster, type Stretch } from './state';
 
 interface Change { at: string; state: 'closed' | 'open'; calls: number; failures: number; slow: number; last_error: string }
 export interface Breaker {
-  target: string; work: string; name: string; address: string; state: 'closed' | 'open' | 'half_open' | 'forced_open' | 'observing'; since: string | null;
+  target: string; work: string; name: string; address: string; state: 'closed' | 'open' | 'half_open' | 'forced_open' | 'observing'; by_operator?: boolean; since: string | null;
   calls: number; failures: number; slow: number; refused: number; trial_in_ms: number | null; changes: Change[];
 }
 
@@ -40,6 +40,7 @@ const WITHOUT_FRAUD: Record<string, string> = {
 
 // Beside orders, each with a breaker of its own.
 const OTHER_WORK: Record<string, { name: string; without: string }> = {
+  execution: { name: 'for accepted orders', without: 'accepted orders wait, and are executed afterwards. None is lost.' },
   browse: { name: 'for readers', without: 'searches go by words alone, and pages have no recommendations.' },
   background: { name: 'in the background', without: 'the same is asked again later. No shopper waits for it.' },
 };
@@ -81,7 +82,7 @@ function without({ target, work, name, state }: Breaker, all: Breaker[], policy?
 // A person knows what no call has shown yet: that a service is about to stop, or that it is back.
 const MODES = { automatic: 'Let the shop decide again', forced_open: 'Do not ask it', observing: 'Ask it whatever happens' };
 
-function Force({ breaker: { target, work, name, address, state }, renew }: { breaker: Breaker; renew: () => void }) {
+function Force({ breaker: { target, work, name, address, state, by_operator }, renew }: { breaker: Breaker; renew: () => void }) {
   const [status, setStatus] = useState('');
   const forced = state === 'forced_open' || state === 'observing';
   const choices = Object.entries(MODES).filter(([mode]) => mode !== state && (forced || mode !== 'automatic'));
@@ -100,6 +101,7 @@ function Force({ breaker: { target, work, name, address, state }, renew }: { bre
     }
     renew();
   };
+  if (forced && by_operator === false) return <p className="then">Its <code>mode</code> in the failure policy’s file says so. It ends there.</p>;
   return (
     <details open={forced}>
       <summary>Decide it yourself{target === 'executor' ? ', for all executors: without them nothing is sold' : name !== target && `, for all instances of ${target}`}</summary>
@@ -151,7 +153,7 @@ export function Breakers() {
   return (
     <main id="main" tabIndex={-1} aria-busy={!breakers && !error}>
       <h1>What orders do without a service</h1>
-      <p>A service that fails is not asked for a while, so that no shopper waits for it. Each orchestrator finds that out for itself; this is the one that serves this page.</p>
+      <p>A service that fails is not asked for a while, so that no shopper waits for it. Each orchestrator finds that out for itself; this is the one that serves this page. For accepted orders it is the executor that leads.</p>
       {error && <p role="alert">{error}</p>}
       {breakers && <ul className="breakers">
         {breakers.map((breaker) => <Row key={`${breaker.target} ${breaker.work} ${breaker.address}`} breaker={breaker} then={without(breaker, breakers, policy)} name={nameFor(breaker, cluster)} span={span} renew={renew} />)}

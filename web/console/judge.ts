@@ -20,7 +20,7 @@ const EXECUTORS_OFF: Verdict = {
 };
 const EXECUTION_OFF: Verdict = {
   level: 'wait', headline: 'Orders wait', trouble: 'Their execution is switched off',
-  because: 'The failure policy’s file says so. Orders are accepted, and executed when that ends.', todo: 'Restart nothing. End this:',
+  because: 'A person said so. Orders are accepted, and executed when that ends.', todo: 'Restart nothing. End this:',
 };
 
 const isMissed = ({ needed, problem }: Service) => needed && problem !== '';

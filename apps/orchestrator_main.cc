@@ -31,13 +31,13 @@ int main(int argc, char** argv) {
                                   process.random());
   if (const auto status = orchestrator::check_platform_key(backends.pool, *key); !status.ok())
     return process.fail(status);
+  backends.forced_breakers.follow();
   backends.export_metrics(process.metrics());
   postgres::HealthProbe probe(backends.pool);
   process.readiness().ask("postgresql", [&probe] { return probe.reason(); });
   process.readiness().remark("checkouts", [&backends] { return backends.runner.complaint(); });
   process.readiness().remark("breakers", [&backends] {
-    return orchestrator::switched_off_remark(orchestrator::switched_off(
-        *backends.shop.policies, backends.shop.executor.execution_breakers()));
+    return orchestrator::switched_off_remark(*backends.shop.policies);
   });
   orchestrator::Dependencies checks(options.dependencies(backends.shop), process.readiness(),
                                     process.clock());

@@ -7,6 +7,7 @@
 #include "order_executor/rpc_peers.h"
 #include "order_executor/service.h"
 #include "order_executor/status_log.h"
+#include "orders/forced_breakers.h"
 #include "postgres/health_probe.h"
 #include "process/process.h"
 
@@ -25,14 +26,17 @@ int run(int argc, char** argv) {
 
   auto disk = order_executor::PosixDisk::open_directory(options.data);
   if (!disk.ok()) return process.fail(disk.status());
-  // A connection each for the projection, the histories, the clock and the probe.
-  postgres::Pool pool({options.database, 4}, process.clock());
+  // A connection each for the projection, the histories, the clock, the breakers and the probe.
+  postgres::Pool pool({options.database, 5}, process.clock());
   postgres::HealthProbe probe(pool);
   orders::Store store(pool);
   orders::HistoryWriter histories({}, pool);
   order_executor::Projector projector(
       {}, [&](const auto& batch, auto deadline) { return store.project(batch, deadline); },
       process.clock());
+  orders::ForcedBreakers forced(pool, resilience::PolicyInForce::of_process());
+  forced.follow();
+  options.peers.may_ask = [&forced] { return forced.known(); };
   order_executor::RpcParticipants participants(options.peers, process.clock(), process.random());
   const auto group = options.group(process.listen());
   if (!group.ok()) return process.fail(group.status());

@@ -439,8 +439,17 @@ suite_readme() {
   tally "README: ./bookstore status" "$ROOT/bookstore" status --state "$state"
   tally "README: ./bookstore down" "$ROOT/bookstore" down --state "$state"
   tally "README: a failure policy is remembered and followed" readme_policy "$state" "$port"
+  tally "failure model: a shop that was switched off comes up so" readme_switched_off "$state" "$port"
   "$ROOT/bookstore" down --state "$state" || true
   rm -rf -- "$state"
+}
+
+readme_switched_off() {
+  cp -- "$ROOT/data/failure_policy.json" "$1/mine.json"
+  "$ROOT/bookstore" breakers open verification/checkout --reason test --state "$1" &&
+    "$ROOT/bookstore" down --state "$1" &&
+    [[ $("$ROOT/bookstore" up --detach --state "$1" --http "$2") == *'forced open verification/checkout'* ]] &&
+    "$ROOT/bookstore" breakers release verification/checkout --state "$1" && readme_order "$2"
 }
 
 # Named at one start, it is still watched after the next: a slip in it is told, and the shop sells on.

@@ -62,14 +62,26 @@ std::vector<terminal::Cell> breaker_row(const json::Value& breaker) {
 std::string breaker_remark(const json::Value& breaker) {
   const std::string state = text_at(breaker, "/state");
   const std::string name = breaker_name(breaker);
-  if (state == "closed") return "";
+  if (const std::string mode = text_at(breaker, "/said/mode"); !mode.empty()) {
+    const std::string who = absl::Utf8SafeCEscape(absl::StrCat(
+        text_at(breaker, "/said/by"), " said so (", text_at(breaker, "/said/reason"), ")"));
+    return absl::StrCat(
+        name, ": ", who, mode == state ? "" : ", and no executor that leads has confirmed it yet",
+        "; it holds, through restarts too, until './bookstore breakers release ", name, "'");
+  }
+  if (state == "closed") {
+    const std::string failures = count_at(breaker, "failures");
+    if (failures == "0" || failures != count_at(breaker, "calls")) return "";
+    return absl::StrCat(
+        name, " at ", text_at(breaker, "/address"),
+        ": every call of late has failed, too few to open it; './bookstore cluster why' says more");
+  }
   if (state == "open" || state == "half_open") {
     return absl::StrCat(name, " at ", text_at(breaker, "/address"), ": ", last_trip(breaker),
                         "it is asked again by itself once trial calls succeed");
   }
   if (is_true(breaker, "by_operator"))
-    return absl::StrCat(name, ": an operator said so; './bookstore breakers release ", name,
-                        "' ends it");
+    return name + ": it is released, and no executor that leads has confirmed that yet";
   return name + ": its `mode` in the failure policy's file says so, and it ends there";
 }
 

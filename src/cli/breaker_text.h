@@ -15,7 +15,7 @@ std::string breaker_name(const json::Value& breaker);
 
 std::vector<std::string> breaker_header();
 std::vector<terminal::Cell> breaker_row(const json::Value& breaker);
-// Why it is not closed, and how that ends. Empty: it is.
+// What is not as usual, and how that ends. Empty: nothing.
 std::string breaker_remark(const json::Value& breaker);
 
 }  // namespace bookstore::cli

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 #include <cstdio>
-#include <functional>
 #include <set>
 
+#include "base/status.h"
 #include "cli/breaker_text.h"
 #include "cli/complaint.h"
 #include "http/message.h"
@@ -13,20 +13,15 @@
 namespace bookstore::cli {
 namespace {
 
-// All are tried, also after one has failed; the exit code is that of the worst.
-int at_each_orchestrator(const CtlOptions& options, const std::function<int(AdminClient&)>& work) {
-  const base::SystemClock clock;
-  const auto targets = find_admins(options.admin);
-  if (!targets.ok()) return complain(targets.status());
-  int exit_code = kCtlDone;
-  for (const AdminTarget& target : *targets) {
-    auto client = AdminClient::open(target, clock);
-    if (!client.ok()) return complain(client.status());
-    if (targets->size() > 1 && !options.as_json)
-      std::printf("orchestrator %s\n", client->where().c_str());
-    exit_code = std::max(exit_code, work(*client));
+absl::StatusOr<std::vector<AdminClient>> open_orchestrators(const CtlOptions& options) {
+  static const base::SystemClock clock;
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto targets, find_admins(options.admin));
+  std::vector<AdminClient> clients;
+  for (const AdminTarget& target : targets) {
+    BOOKSTORE_ASSIGN_OR_RETURN(AdminClient client, AdminClient::open(target, clock));
+    clients.push_back(std::move(client));
   }
-  return exit_code;
+  return clients;
 }
 
 void print_breakers(const json::Array& breakers) {
@@ -65,8 +60,15 @@ int show_breakers(const CtlOptions& options, AdminClient& client, const std::str
 }  // namespace
 
 int breakers_list(const CtlOptions& options) {
-  return at_each_orchestrator(
-      options, [&](AdminClient& client) { return show_breakers(options, client, ""); });
+  auto clients = open_orchestrators(options);
+  if (!clients.ok()) return complain(clients.status());
+  int exit_code = kCtlDone;
+  for (AdminClient& client : *clients) {
+    if (clients->size() > 1 && !options.as_json)
+      std::printf("orchestrator %s\n", client.where().c_str());
+    exit_code = std::max(exit_code, show_breakers(options, client, ""));
+  }
+  return exit_code;
 }
 
 int breakers_set(const CtlOptions& options, const std::string& breaker, const std::string& mode,
@@ -81,12 +83,15 @@ int breakers_set(const CtlOptions& options, const std::string& breaker, const st
                            http::percent_encode(breaker.substr(slash + 1)) + "/" + mode;
   json::Object said{{"by", options.by}};
   if (!reason.empty()) said["reason"] = reason;
-  return at_each_orchestrator(options, [&](AdminClient& client) {
+  auto clients = open_orchestrators(options);
+  if (!clients.ok()) return complain(clients.status());
+  for (AdminClient& client : *clients) {  // any one that answers tells all
     const auto reply = client.post(path, said, "");
-    if (!reply.ok()) return complain(reply.status());
-    if (!reply->ok()) return complain_about(reply->body, reply->status);
-    return show_breakers(options, client, breaker);
-  });
+    if (reply.ok() && reply->ok()) return show_breakers(options, client, breaker);
+    if (reply.ok()) return complain_about(reply->body, reply->status);
+    complain(reply.status());
+  }
+  return kCtlUnreachable;
 }
 
 }  // namespace bookstore::cli

@@ -6,8 +6,10 @@
 
 namespace bookstore::cli {
 
-// bookstorectl breakers …: at the orchestrator of --url, or at every one of a platform on this
-// machine, since each has breakers of its own. Each gives the exit code (CtlExit).
+// bookstorectl breakers …: each gives the exit code (CtlExit).
+
+// Of the orchestrator at --url, or of every one of a platform on this machine: each judges for
+// itself.
 int breakers_list(const CtlOptions& options);
 // `breaker`: "fraud/checkout"; `mode` as the API spells it.
 int breakers_set(const CtlOptions& options, const std::string& breaker, const std::string& mode,

@@ -165,16 +165,17 @@ void add_breakers(CLI::App& app, const CtlPtr& ctl) {
   add_breaker_mode(*breakers, ctl, "observe", "observing",
                    "Ask it whatever happens, until it is released.");
   add_breaker_mode(*breakers, ctl, "release", "automatic", "Let the shop decide again.");
+  breakers->get_subcommand("release")->alias("close");
+  add(*breakers, ctl, "list", "The same as without a subcommand.")->callback([ctl] {
+    ctl->exit_code = breakers_list(ctl->options);
+  });
   breakers->footer(
-      "Without a subcommand: the list, with the calls of the last ten seconds. Work is 'checkout' "
-      "while a\n"
-      "shopper waits, 'execution' for accepted orders, 'browse' for readers, or 'background'. What "
-      "orders do\n"
-      "without a service, the failure policy says: verification/checkout and payment/checkout turn "
-      "every\n"
-      "new order away, execution lets accepted ones wait. Your word holds until the process that "
-      "heard it\n"
-      "ends; what shall last belongs in the policy's file.\n"
+      "The list counts the calls of the last ten seconds. Work is 'checkout' while a shopper "
+      "waits,\n"
+      "'execution' for accepted orders, 'browse' for readers, or 'background'. Opening\n"
+      "verification/checkout, payment/checkout or one of the executor turns every new order away;\n"
+      "under execution accepted orders wait. Your word holds for the whole shop, through restarts\n"
+      "too, until you release it.\n"
       "  bookstorectl breakers open payment/execution --reason 'the provider is being changed'");
 }
 

@@ -173,11 +173,13 @@ TEST_F(CtlTest, BreakersSayWhyNobodyIsAskedAndHowThatEnds) {
       {"target":"fraud","work":"checkout","address":"a:1","state":"open","changes":[
          {"state":"open","calls":20,"failures":12,"slow":0,"last_error":"gone\u001b[2J"}]},
       {"target":"inventory","work":"execution","state":"forced_open","by_operator":false},
-      {"target":"payment","work":"execution","state":"forced_open","by_operator":true}]})";
+      {"target":"payment","work":"execution","state":"forced_open","by_operator":true,
+       "said":{"mode":"forced_open","by":"ada","reason":"new keys"}}]})";
   EXPECT_EQ(run({"breakers"}), kCtlDone);
   EXPECT_THAT(out_, HasSubstr("fraud/checkout at a:1: of 20 calls 12 failed"));
   EXPECT_EQ(out_.find('\x1b'), std::string::npos);
   EXPECT_THAT(out_, HasSubstr("inventory/execution: its `mode` in the failure policy's file"));
+  EXPECT_THAT(out_, HasSubstr("payment/execution: ada said so (new keys); it holds"));
   EXPECT_THAT(out_, HasSubstr("breakers release payment/execution"));
 
   sent_.clear();

@@ -97,6 +97,13 @@ std::string waiting_sentence(const json::Value& order, const std::string& state)
   if (state == "needs_attention")
     return "A person must act: ./bookstore orders show " + id + " says what is possible.";
   const std::string waits_for = text_of(at(order, "/operator/executor/waits_for"));
+  for (const std::string participant : {"inventory", "payment"}) {
+    const json::Value* const paused =
+        at(order, ("/operator/executor/" + participant + "_paused").c_str());
+    if (paused != nullptr && *paused == true && (state == "accepted" || state == "executing"))
+      return "Orders wait for " + participant +
+             ", which does not answer or is switched off: ./bookstore cluster why says which.";
+  }
   if (waits_for.empty()) return "";
   return "It waits for: " + waits_for + ", since " +
          time_of(at(order, "/operator/executor/since")) + "; it is asked again by itself.";

@@ -80,7 +80,6 @@ inline constexpr Method<GetOrderRequest, DescribeOrderReply> kDescribeOrder{kSer
                                                                             "DescribeOrder"};
 inline constexpr Method<ChangeGroupRequest, ChangeGroupReply> kChangeGroup{kService, "ChangeGroup"};
 inline constexpr Method<ConfigureRequest, ConfigureReply> kConfigure{kService, "Configure"};
-inline constexpr Method<SetBreakerRequest, SetBreakerReply> kSetBreaker{kService, "SetBreaker"};
 inline constexpr char kPeersService[] = "bookstore.order_executor.v1.ExecutorPeers";
 inline constexpr Method<DeliverRequest, DeliverReply> kDeliver{kPeersService, "Deliver"};
 }  // namespace executor

@@ -56,7 +56,6 @@ TEST_F(Methods, AreExactlyThoseOfTheProtoFiles) {
   expect_described(executor::kDescribeOrder);
   expect_described(executor::kChangeGroup);
   expect_described(executor::kConfigure);
-  expect_described(executor::kSetBreaker);
   expect_described(executor::kDeliver);
   size_t declared = 0;
   for (const char* service :

@@ -121,10 +121,6 @@ class Client {
       const contracts::executor::ChangeGroupRequest& request, const CallScope& scope);
   absl::StatusOr<contracts::executor::ConfigureReply> configure(
       const contracts::executor::ConfigureRequest& request, const CallScope& scope);
-  // Tells every member; `target`: inventory or payment, `mode` as the failure policy spells it.
-  // Unavailable: none that leads has heard it, though others may have.
-  absl::Status set_execution_breaker(const std::string& target, std::string_view mode,
-                                     const CallScope& scope);
   // All that is known of one order, from the leader if it answers, else from the member that has
   // applied most. Unavailable when none answered.
   absl::StatusOr<contracts::executor::DescribeOrderReply> describe_order(

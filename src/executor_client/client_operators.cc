@@ -1,5 +1,4 @@
 // What operators ask of the executor, through Client.
-#include <algorithm>
 #include <chrono>
 #include <thread>
 #include <utility>
@@ -106,20 +105,6 @@ absl::StatusOr<executor::ChangeGroupReply> Client::change_group(
 absl::StatusOr<executor::ConfigureReply> Client::configure(
     const executor::ConfigureRequest& request, const CallScope& scope) {
   return ask_leader(executor::kConfigure, request, scope);
-}
-
-absl::Status Client::set_execution_breaker(const std::string& target, std::string_view mode,
-                                           const CallScope& scope) {
-  executor::SetBreakerRequest request;
-  request.set_target(target);
-  request.set_mode(std::string(mode));
-  const auto replies = names_.members()->ask_all(executor::kSetBreaker, request,
-                                                 limited(scope, config_.submit_timeout_ms));
-  status(scope);  // who looks next sees what he has said
-  if (std::ranges::any_of(replies, [](const auto& reply) { return reply.ok() && reply->leader(); }))
-    return absl::OkStatus();
-  return absl::UnavailableError(
-      "no executor that leads has heard it, though others may have: say it again");
 }
 
 }  // namespace bookstore::executor_client

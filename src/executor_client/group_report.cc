@@ -67,35 +67,26 @@ Row row_of(const executor::StatusReply& status, const std::string& address,
   return row;
 }
 
-// "forced_open" or "observing" where a person has decided about the member's breaker; else empty.
-std::string decided(const executor::StatusReply& status, const std::string& participant) {
-  for (const auto& breaker : status.breakers()) {
-    const bool by_a_person = breaker.state() == "forced_open" || breaker.state() == "observing";
-    if (breaker.target() == participant && by_a_person) return breaker.state();
-  }
-  return "";
-}
-
-void explain_participant(GroupReport& report, const std::vector<MemberStatus>& members,
+void explain_participant(GroupReport& report, const executor::StatusReply& leader,
                          const std::string& participant, bool paused) {
-  const std::string at_leader = decided(*leader_of(members), participant);
-  if (at_leader == "forced_open") {
+  const auto breaker =
+      std::ranges::find(leader.breakers(), participant, &contracts::common::Breaker::target);
+  const bool told = breaker != leader.breakers().end();
+  if (told && breaker->state() == "forced_open") {
     report.why.push_back(absl::StrCat(participant,
                                       " is switched off by a person: accepted orders wait until "
                                       "that ends ('./bookstore breakers' says how)"));
+  } else if (paused && told && breaker->state() == "closed" && breaker->calls().failures() == 0) {
+    report.why.push_back(
+        absl::StrCat(participant,
+                     " was not asked for a while and has not failed: accepted orders go on within "
+                     "seconds, once the executor has the database"));
   } else if (paused) {
     // The supervisor starts again what has ended, and a process that hangs has not.
     report.why.push_back(absl::StrCat(
         participant,
         " does not answer: accepted orders wait until it does. ./bookstore status shows whether it "
         "lacks the database, or hangs (then kill -9 has it started again)"));
-  }
-  for (const MemberStatus& member : members) {
-    if (!member.status.ok() || decided(*member.status, participant) == at_leader) continue;
-    report.why.push_back(absl::StrCat(
-        "member ", member.status->member(),
-        " was away or has been restarted since a person decided about ", participant,
-        "/execution, and would do otherwise if it led: say it again by './bookstore breakers'"));
   }
 }
 
@@ -140,8 +131,8 @@ GroupReport report_group(const std::vector<MemberStatus>& members) {
     report.executing = leader->executing();
     report.parked = leader->parked();
     report.format = leader->format();
-    explain_participant(report, members, "inventory", leader->inventory_paused());
-    explain_participant(report, members, "payment", leader->payment_paused());
+    explain_participant(report, *leader, "inventory", leader->inventory_paused());
+    explain_participant(report, *leader, "payment", leader->payment_paused());
   }
   std::map<uint64_t, executor::Member> group = group_of(members);
   size_t voters = 0, answering = 0;

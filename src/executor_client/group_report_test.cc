@@ -32,16 +32,17 @@ TEST(GroupReport, ASilentParticipantIsWhyOrdersWait) {
               ElementsAre(StartsWith("inventory does not answer: accepted orders wait")));
 }
 
-TEST(GroupReport, WhatAPersonSwitchedOffIsNotCalledSilentAndWhoHasNotHeardOfItIsNamed) {
+TEST(GroupReport, WhatAPersonSwitchedOffIsNotCalledSilentNorIsItAfterItsRelease) {
   auto leader = leading_alone();
   leader.set_payment_paused(true);
   auto& breaker = *leader.add_breakers();
   breaker.set_target("payment");
   breaker.set_state("forced_open");
-  contracts::executor::StatusReply restarted;
-  restarted.set_member(2);
-  EXPECT_THAT(report_group({{"a:1", leader}, {"b:1", restarted}}).why,
-              ElementsAre(StartsWith("payment is switched off"), StartsWith("member 2 was away")));
+  EXPECT_THAT(report_group({{"a:1", leader}}).why,
+              ElementsAre(StartsWith("payment is switched off")));
+  breaker.set_state("closed");
+  EXPECT_THAT(report_group({{"a:1", leader}}).why,
+              ElementsAre(StartsWith("payment was not asked")));
 }
 
 }  // namespace

@@ -49,7 +49,7 @@ class Members {
   // A leader said so, a moment ago.
   bool disk_full() const;
 
-  // One call to every member at once. Blocks until all have answered or `enough` is true
+  // One read-only call to every member at once. Blocks until all have answered or `enough` is true
   // of an answer; the others then have UNAVAILABLE.
   template <class M>
   using Replies = std::vector<absl::StatusOr<typename M::Reply>>;

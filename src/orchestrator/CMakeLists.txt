@@ -22,12 +22,12 @@ bookstore_library(NAME orchestrator LAYER 5
        console_routes.cc cover_route.cc last_known.cc leader_log.cc order_log.cc play_route.cc
        stock.cc timeline_route.cc "${CMAKE_CURRENT_BINARY_DIR}/openapi_document.cc"
   DEPS base catalogue catalogue_core causality checkout checkout_core contracts covers crypto
-       executor_client failure_policy_file http json orders orders_core postgres process resilience rpc telemetry transaction_verification_core
+       executor_client failure_policy_file forced_breakers http json orders orders_core postgres process resilience rpc telemetry transaction_verification_core
   EXTERNAL absl threads)
 
 bookstore_test(NAME orchestrator_test DEPS checkout_fakes orchestrator
   SRCS admin_token_test.cc bad_input_test.cc country_names_test.cc console_routes_test.cc country_route_test.cc
-       dependencies_test.cc last_known_test.cc openapi_test.cc operator_door_test.cc options_test.cc pages_test.cc play_route_test.cc policy_routes_test.cc
+       dependencies_test.cc last_known_test.cc openapi_test.cc operator_door_test.cc options_test.cc pages_test.cc play_route_test.cc
        preconditions_test.cc recommendation_routes_test.cc)
 
 # With a database.
@@ -35,4 +35,4 @@ bookstore_test(NAME orchestrator_api_test LABELS fast database
   DEPS orchestrator checkout_fakes postgres_test_database
   SRCS admin_routes_test.cc api_test.cc book_routes_test.cc book_search_test.cc
        checkout_route_test.cc course_routes_test.cc customer_routes_test.cc import_route_test.cc off_sale_route_test.cc
-       order_events_test.cc order_waits_test.cc platform_watch_test.cc timeline_route_test.cc)
+       order_events_test.cc order_waits_test.cc platform_watch_test.cc policy_routes_test.cc timeline_route_test.cc)

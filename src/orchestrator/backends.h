@@ -26,6 +26,7 @@ struct Backends {
   void export_metrics(telemetry::Registry& metrics);
 
   postgres::Pool pool, searches;
+  orders::ForcedBreakers forced_breakers;
   orders::Store orders;
   orders::HistoryWriter histories;
   catalogue::Store catalogue;

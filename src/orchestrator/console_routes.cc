@@ -8,6 +8,7 @@
 #include "orchestrator/operator_door.h"
 #include "orchestrator/problems.h"
 #include "orchestrator/timeline_route.h"
+#include "resilience/policy_file.h"
 
 namespace bookstore::orchestrator {
 namespace {
@@ -37,6 +38,14 @@ json::Object change_json(const rpc::BreakerReport::Change& change) {
           {"last_error", change.last_error}};
 }
 
+json::Value said_json(const orders::ForcedBreakers::Words& words,
+                      const resilience::PolicyInForce::Target& target) {
+  const auto found = words.find(target);
+  if (found == words.end()) return nullptr;
+  const auto& [mode, by, reason] = found->second;
+  return json::Object{{"mode", resilience::to_text(mode)}, {"by", by}, {"reason", reason}};
+}
+
 // `answer` runs on a database thread, for an order that there is.
 void of_order(http::Router& router, const Shop& shop, const std::string& what,
               std::function<void(const ExchangePtr&, const orders::Order&)> answer) {
@@ -55,7 +64,8 @@ void of_order(http::Router& router, const Shop& shop, const std::string& what,
 
 }  // namespace
 
-json::Object breaker_json(const rpc::BreakerReport& breaker, base::WallMs since_ms) {
+json::Object breaker_json(const rpc::BreakerReport& breaker, base::WallMs since_ms,
+                          const orders::ForcedBreakers::Words& words) {
   const CircuitBreaker::View& now = breaker.now;
   json::Array changes;
   for (const auto& change : breaker.changes) {
@@ -67,6 +77,7 @@ json::Object breaker_json(const rpc::BreakerReport& breaker, base::WallMs since_
           {"address", breaker.address},
           {"state", resilience::to_text(now.state)},
           {"by_operator", breaker.by_operator},
+          {"said", said_json(words, {breaker.peer, breaker.work})},
           {"since", breaker.since_ms == 0 ? json::Value(nullptr)
                                           : json::Value(base::format_rfc3339(breaker.since_ms))},
           {"calls", now.calls},
@@ -113,8 +124,9 @@ void add_console_routes(http::Router& router, const Shop& shop) {
                const auto executors = shop.executor.execution_breakers();
                breakers.insert(breakers.end(), executors.begin(), executors.end());
                const base::WallMs since_ms = shop.clock.wall_ms() - kHourMs;
-               answer_items(*exchange, breakers, [since_ms](const rpc::BreakerReport& breaker) {
-                 return breaker_json(breaker, since_ms);
+               const auto words = shop.forced_breakers.words();
+               answer_items(*exchange, breakers, [&](const rpc::BreakerReport& breaker) {
+                 return breaker_json(breaker, since_ms, words);
                });
              }));
   router.add("GET", "/admin/v1/leaders", for_operators(shop, [&shop](const ExchangePtr& exchange) {

@@ -15,7 +15,8 @@ namespace bookstore::orchestrator {
 void add_console_routes(http::Router& router, const Shop& shop);
 
 // With its changes since then.
-json::Object breaker_json(const rpc::BreakerReport& breaker, base::WallMs since_ms);
+json::Object breaker_json(const rpc::BreakerReport& breaker, base::WallMs since_ms,
+                          const orders::ForcedBreakers::Words& words);
 json::Object leader_json(const LeaderLog::Change& change);
 json::Object log_line_json(const LogLine& line);
 json::Object attempt_json(const orders::AbandonedAttempt& attempt);

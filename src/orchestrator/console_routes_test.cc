@@ -51,7 +51,7 @@ TEST(ConsoleRoutes, ABreakerSaysSinceWhenAndWhyNobodyIsAsked) {
   const resilience::CircuitBreaker::Change trip{
       .to = resilience::CircuitBreaker::State::kOpen, .calls = 20, .failures = 12};
   payment.changes = {{kNow - 3'700'000, trip, "long ago"}, {payment.since_ms, trip, "UNAVAILABLE"}};
-  const json::Object shown = breaker_json(payment, kNow - 3'600'000);
+  const json::Object shown = breaker_json(payment, kNow - 3'600'000, {});
   EXPECT_EQ(fields(shown), described("Breaker"));
   EXPECT_EQ(shown.at("name"), "payment-2");
   EXPECT_EQ(shown.at("state"), "open");

@@ -3,7 +3,6 @@
 #include <pthread.h>
 
 #include <algorithm>
-#include <set>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
@@ -118,24 +117,17 @@ std::string spared_reason(const rpc::Client& service) {
   return reason;
 }
 
-std::vector<std::string> switched_off(const resilience::PolicyInForce& policies,
-                                      const std::vector<rpc::BreakerReport>& of_execution) {
-  std::set<resilience::FailurePolicy::Target> targets;
+std::vector<std::string> switched_off(const resilience::PolicyInForce& policies) {
+  std::vector<std::string> names;
   for (const auto policy = policies.now(); const auto& [target, call] : policy->calls) {
     if (policies.of(target).breaker.mode == resilience::PolicyInForce::Mode::kForcedOpen)
-      targets.insert(target);
+      names.push_back(target.first + "/" + std::string(resilience::to_text(target.second)));
   }
-  for (const rpc::BreakerReport& breaker : of_execution) {
-    if (breaker.now.state == resilience::CircuitBreaker::State::kForcedOpen)
-      targets.emplace(breaker.peer, breaker.work);
-  }
-  std::vector<std::string> names;
-  for (const auto& [service, work] : targets)
-    names.push_back(service + "/" + std::string(resilience::to_text(work)));
   return names;
 }
 
-std::string switched_off_remark(const std::vector<std::string>& names) {
+std::string switched_off_remark(const resilience::PolicyInForce& policies) {
+  const std::vector<std::string> names = switched_off(policies);
   if (names.empty()) return "";
   return absl::StrCat("a person has forced open ", absl::StrJoin(names, ", "),
                       "; './bookstore breakers' and Breakers at the console say how that ends");

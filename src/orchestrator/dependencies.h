@@ -60,12 +60,10 @@ class Dependencies {
 std::string spared_reason(const rpc::BreakerReport& breaker);
 std::string spared_reason(const rpc::Client& service);
 
-// "inventory/execution": the breakers that a person has forced open, by the file or by hand,
-// here or among those of the executors' leader.
-std::vector<std::string> switched_off(const resilience::PolicyInForce& policies,
-                                      const std::vector<rpc::BreakerReport>& of_execution);
+// "inventory/execution": the breakers that a person has forced open, by the file or by hand.
+std::vector<std::string> switched_off(const resilience::PolicyInForce& policies);
 // Of those, lest one be forgotten. Empty: there are none.
-std::string switched_off_remark(const std::vector<std::string>& names);
+std::string switched_off_remark(const resilience::PolicyInForce& policies);
 
 // What the executor's leader says against taking an order now, or why no order is sent to it. Who
 // it is goes to `leaders`.

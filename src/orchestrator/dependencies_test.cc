@@ -96,16 +96,11 @@ TEST(Dependencies, WhatTheFileOrAnOperatorHasSwitchedOffIsNamed) {
   FailurePolicy file;
   file.calls[{"executor", Work::kBackground}] = {};
   resilience::PolicyInForce policies(file);
-  EXPECT_EQ(switched_off_remark(switched_off(policies, {})), "");
+  EXPECT_EQ(switched_off_remark(policies), "");
   file.calls[{"inventory", Work::kExecution}].breaker.mode = kOff;
   policies.use(file);
   policies.force({"executor", Work::kBackground}, kOff);
-  rpc::BreakerReport at_leader;
-  at_leader.peer = "payment";
-  at_leader.work = Work::kExecution;
-  at_leader.now.state = resilience::CircuitBreaker::State::kForcedOpen;
-  EXPECT_THAT(switched_off_remark(switched_off(policies, {at_leader})),
-              HasSubstr("executor/background, inventory/execution, payment/execution"));
+  EXPECT_THAT(switched_off_remark(policies), HasSubstr("executor/background, inventory/execution"));
 }
 
 TEST(Dependencies, ALeaderThatCannotBeReachedFromHereIsNamedOnceNoElectionTakesSoLong) {

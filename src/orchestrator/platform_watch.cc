@@ -189,8 +189,7 @@ std::string PlatformWatch::look(bool with_orders) {
   const process::Readiness::Report report = readiness_.report();
   cluster["services"] = services_json(report, members);
   cluster["remarks"] = remarks_json(report);
-  const std::vector<std::string> off =
-      switched_off(*shop_.policies, shop_.executor.execution_breakers());
+  const std::vector<std::string> off = switched_off(*shop_.policies);
   cluster["switched_off"] = json::Array(off.begin(), off.end());
   cluster["at"] = at;
   const std::string before = std::exchange(shape_, shape_of(cluster));

@@ -1,11 +1,12 @@
 #include "orchestrator/policy_routes.h"
 
 #include <algorithm>
+#include <chrono>
 #include <optional>
 #include <string>
+#include <thread>
 #include <utility>
 
-#include "base/status.h"
 #include "json/json.h"
 #include "orchestrator/database_work.h"
 #include "orchestrator/operator_door.h"
@@ -23,30 +24,10 @@ using resilience::PolicyInForce;
 using resilience::Work;
 using Mode = PolicyInForce::Mode;
 
-// Here, and at the executors' leader.
-json::Array forced_json(const Shop& shop) {
-  auto modes = shop.policies->forced();
-  for (const rpc::BreakerReport& breaker : shop.executor.execution_breakers()) {
-    if (!breaker.by_operator) continue;
-    const bool open = breaker.now.state == resilience::CircuitBreaker::State::kForcedOpen;
-    modes[{breaker.peer, breaker.work}] = open ? Mode::kForcedOpen : Mode::kObserving;
-  }
-  json::Array forced;
-  for (const auto& [target, mode] : modes) {
-    forced.push_back({{"target", target.first},
-                      {"work", resilience::to_text(target.second)},
-                      {"mode", resilience::to_text(mode)}});
-  }
-  return forced;
-}
+constexpr std::chrono::milliseconds kAskLeaderAgain{50};
 
-void show_policy(http::Exchange& exchange, const Shop& shop) {
-  const std::string complaint = shop.policies->complaint();
-  http::Response response = http::json_response(
-      200, json::Object{{"policy", resilience::to_json(*shop.policies->now())},
-                        {"forced", forced_json(shop)},
-                        {"refused_file",
-                         complaint.empty() ? json::Value(nullptr) : json::Value(complaint)}});
+void show_policy(http::Exchange& exchange, const PolicyInForce& policies) {
+  http::Response response = http::json_response(200, policy_json(policies));
   response.headers.set("Cache-Control", "no-store");
   exchange.respond(std::move(response));
 }
@@ -62,25 +43,53 @@ std::optional<FailurePolicy::Target> target_of(const http::Request& request,
 }
 
 std::string breaker_choices(const PolicyInForce& policies) {
-  std::string text =
-      "The modes are forced_open, observing and automatic, each for all instances of: ";
-  for (const auto policy = policies.now(); const auto& [target, call] : policy->calls) {
+  std::string text = "There are ";
+  for (const auto policy = policies.now(); const auto& [target, call] : policy->calls)
     text += target.first + "/" + std::string(resilience::to_text(target.second)) + ", ";
-  }
-  return text + "and no other.";
+  return text + "each forced_open, observing or automatic.";
 }
 
-void log_word(const FailurePolicy::Target& target, Mode mode, const Said& said) {
+bool leader_follows(const Shop& shop, const FailurePolicy::Target& target, Mode mode) {
+  return std::ranges::any_of(
+      shop.executor.execution_breakers(), [&](const rpc::BreakerReport& one) {
+        if (one.peer != target.first) return false;
+        if (mode == Mode::kAutomatic) return !one.by_operator;
+        return one.by_operator && resilience::to_text(one.now.state) == resilience::to_text(mode);
+      });
+}
+
+// Who holds payments back goes on to change the provider: he should not hear 200 before they stand.
+// Where nobody leads until the deadline, whoever does next finds the word in the database.
+void wait_for_leader(const Shop& shop, const FailurePolicy::Target& target, Mode mode,
+                     base::Deadline deadline) {
+  for (; !deadline.passed(shop.clock); std::this_thread::sleep_for(kAskLeaderAgain)) {
+    shop.executor.status({.deadline = deadline});
+    if (leader_follows(shop, target, mode)) return;
+  }
+}
+
+void store_word(const Shop& shop, http::Exchange& exchange, const FailurePolicy::Target& target,
+                const orders::ForcedBreakers::Word& word) {
+  const absl::Status stored =
+      shop.forced_breakers.say(target, word, shop.within(Shop::kOperatorMs));
   telemetry::log(telemetry::Level::kWarning, "operator_action",
                  {{"action", "breaker"},
                   {"peer", target.first},
                   {"work", std::string(resilience::to_text(target.second))},
-                  {"mode", std::string(resilience::to_text(mode))},
-                  {"by", said.by},
-                  {"reason", said.reason}});
+                  {"mode", std::string(resilience::to_text(word.mode))},
+                  {"by", word.by},
+                  {"reason", word.reason},
+                  {"outcome", stored.ok() ? "done" : "unknown"}});
+  if (!stored.ok())
+    return refuse(
+        exchange, "database_unavailable",
+        "It may not have been stored: say it again. The failure policy's file needs no database.");
+  if (target.second == Work::kExecution)
+    wait_for_leader(shop, target, word.mode, shop.within(Shop::kOperatorMs));
+  show_policy(exchange, *shop.policies);
 }
 
-void set_breaker(const ExchangePtr& exchange, const Shop& shop) {
+void set_breaker(const Shop& shop, const ExchangePtr& exchange) {
   const http::Request& request = exchange->request();
   const auto target = target_of(request, *shop.policies);
   const auto mode = resilience::mode_from_text(request.path_param("mode"));
@@ -88,31 +97,34 @@ void set_breaker(const ExchangePtr& exchange, const Shop& shop) {
     return refuse(*exchange, "no_such_breaker", breaker_choices(*shop.policies));
   const auto said = read_said(*exchange);
   if (!said) return;
-  if (target->second != Work::kExecution) {
-    shop.policies->force(*target, *mode);
-    log_word(*target, *mode, *said);
-    return show_policy(*exchange, shop);
-  }
-  // What orders wait for after the 202 is asked by the executors, and telling them blocks.
-  on_database(shop, exchange, [&shop, exchange, target = *target, mode = *mode, said = *said] {
-    log_word(target, mode, said);
-    const absl::Status told = shop.executor.set_execution_breaker(
-        target.first, resilience::to_text(mode), {.deadline = shop.within(Shop::kOperatorMs)});
-    if (!told.ok()) return refuse(*exchange, "no_leader", base::str(told.message()));
-    show_policy(*exchange, shop);
+  on_database(shop, exchange, [&shop, exchange, target, mode, said] {
+    store_word(shop, *exchange, *target, {*mode, said->by, said->reason});
   });
 }
 
 }  // namespace
 
+json::Object policy_json(const PolicyInForce& policies) {
+  json::Array forced;
+  for (const auto& [target, mode] : policies.forced()) {
+    forced.push_back({{"target", target.first},
+                      {"work", resilience::to_text(target.second)},
+                      {"mode", resilience::to_text(mode)}});
+  }
+  const std::string complaint = policies.complaint();
+  return {{"policy", resilience::to_json(*policies.now())},
+          {"forced", std::move(forced)},
+          {"refused_file", complaint.empty() ? json::Value(nullptr) : json::Value(complaint)}};
+}
+
 void add_policy_routes(http::Router& router, const Shop& shop) {
   if (shop.admin_token == nullptr) return;
   router.add("GET", "/admin/v1/policy", for_operators(shop, [&shop](const ExchangePtr& exchange) {
-               show_policy(*exchange, shop);
+               show_policy(*exchange, *shop.policies);
              }));
   router.add(
       "POST", "/admin/v1/breakers/{target}/{work}/{mode}",
-      for_operators(shop, [&shop](const ExchangePtr& exchange) { set_breaker(exchange, shop); }));
+      for_operators(shop, [&shop](const ExchangePtr& exchange) { set_breaker(shop, exchange); }));
 }
 
 }  // namespace bookstore::orchestrator

@@ -1,13 +1,16 @@
 #pragma once
 
 #include "http/router.h"
+#include "json/json.h"
 #include "orchestrator/shop.h"
 
 namespace bookstore::orchestrator {
 
 // GET /admin/v1/policy: what this process does about services that fail, as the file says it and as
-// operators have said over it. POST /admin/v1/breakers/{target}/{work}/{mode}: says so over it,
-// to this process or, about execution, to the executors.
+// operators have said over it. POST /admin/v1/breakers/{target}/{work}/{mode}: says so over it, for
+// the whole shop.
 void add_policy_routes(http::Router& router, const Shop& shop);
+
+json::Object policy_json(const resilience::PolicyInForce& policies);
 
 }  // namespace bookstore::orchestrator

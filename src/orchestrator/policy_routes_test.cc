@@ -5,30 +5,35 @@
 #include "json/json.h"
 #include "orchestrator/openapi.h"
 #include "resilience/policy_file.h"
-#include "tests/fakes/orchestrator/platform.h"
+#include "tests/fakes/orchestrator/api_fixture.h"
 
 namespace bookstore::orchestrator {
 namespace {
 
+using resilience::PolicyInForce;
 using resilience::Work;
 
-class PolicyRoutesTest : public ::testing::Test {
+class PolicyRoutesTest : public ApiTest {
  protected:
-  PolicyRoutesTest() {
-    shop_.policies = &policies_;
-    add_policy_routes(router_, shop_);
+  PolicyRoutesTest() { policies_.use(resilience::built_in_failure_policy()); }
+  ~PolicyRoutesTest() override {
+    policies_.release(fraud_);
+    policies_.use(before_);
   }
   http::Response ask(const std::string& method, const std::string& path) {
-    http::Request request{.method = method, .path = "/admin/v1/" + path};
-    request.headers.set("Authorization", operator_bearer());
-    return serve(router_, std::move(request))->answer();
+    return send(method, "/admin/v1/" + path, {{"Authorization", operator_bearer()}});
+  }
+  PolicyInForce::Mode mode_in_a_process_that_starts_now() {
+    PolicyInForce its;
+    orders::ForcedBreakers forced(platform_->backends.pool, its);
+    forced.follow();
+    EXPECT_TRUE(forced.known());
+    return its.of(fraud_).breaker.mode;
   }
 
-  resilience::PolicyInForce policies_{resilience::built_in_failure_policy()};
-  const base::SystemClock clock_;
-  Platform platform_{kNoDatabase, clock_};
-  Shop shop_ = platform_.backends.shop;
-  http::Router router_;
+  const PolicyInForce::Target fraud_{"fraud", Work::kCheckout};
+  PolicyInForce& policies_ = PolicyInForce::of_process();
+  const resilience::FailurePolicy before_ = *policies_.now();
 };
 
 TEST_F(PolicyRoutesTest, WhatIsInForceIsShownAsDescribed) {
@@ -43,14 +48,15 @@ TEST_F(PolicyRoutesTest, WhatIsInForceIsShownAsDescribed) {
   EXPECT_EQ(shown.at("refused_file"), "policy.json: /name: is missing");
 }
 
-TEST_F(PolicyRoutesTest, AnOperatorForcesABreakerAndReleasesIt) {
-  const resilience::FailurePolicy::Target fraud{"fraud", Work::kCheckout};
+TEST_F(PolicyRoutesTest, AnOperatorForcesABreakerForTheWholeShopAndReleasesIt) {
   const auto answer = ask("POST", "breakers/fraud/checkout/forced_open");
   ASSERT_EQ(answer.status, 200) << answer.body;
   EXPECT_EQ(json::parse(answer.body)->at_pointer("/forced/0/mode"), "forced_open");
-  EXPECT_EQ(policies_.of(fraud).breaker.mode, resilience::PolicyInForce::Mode::kForcedOpen);
+  EXPECT_EQ(policies_.of(fraud_).breaker.mode, PolicyInForce::Mode::kForcedOpen);
+  EXPECT_EQ(mode_in_a_process_that_starts_now(), PolicyInForce::Mode::kForcedOpen);
   EXPECT_EQ(ask("POST", "breakers/fraud/checkout/automatic").status, 200);
-  EXPECT_EQ(policies_.of(fraud).breaker.mode, resilience::PolicyInForce::Mode::kAutomatic);
+  EXPECT_EQ(policies_.of(fraud_).breaker.mode, PolicyInForce::Mode::kAutomatic);
+  EXPECT_EQ(mode_in_a_process_that_starts_now(), PolicyInForce::Mode::kAutomatic);
 }
 
 TEST_F(PolicyRoutesTest, WhatIsNoBreakerIsNotFound) {
@@ -60,9 +66,15 @@ TEST_F(PolicyRoutesTest, WhatIsNoBreakerIsNotFound) {
   EXPECT_TRUE(policies_.forced().empty());
 }
 
-TEST_F(PolicyRoutesTest, WhatNoLeadingExecutorHasHeardIsNotCalledDone) {
-  const auto answer = ask("POST", "breakers/payment/execution/forced_open");
-  EXPECT_EQ(code(answer), "no_leader");
+TEST_F(PolicyRoutesTest, WithoutTheDatabaseNothingIsKnownAndNothingIsForced) {
+  postgres::Pool nowhere({kNoDatabase, 1}, platform_->clock);
+  orders::ForcedBreakers forced(nowhere, policies_);
+  forced.follow();
+  EXPECT_FALSE(forced.known());
+  EXPECT_FALSE(forced
+                   .say(fraud_, {PolicyInForce::Mode::kForcedOpen, "ada", ""},
+                        base::Deadline::after(platform_->clock, 5'000))
+                   .ok());
   EXPECT_TRUE(policies_.forced().empty());
 }
 

@@ -18,6 +18,7 @@
 #include "orchestrator/admin_token.h"
 #include "orchestrator/answer_meter.h"
 #include "orchestrator/leader_log.h"
+#include "orders/forced_breakers.h"
 #include "orders/store.h"
 #include "postgres/pool.h"
 #include "resilience/adaptive_limit.h"
@@ -49,6 +50,7 @@ struct Shop {
   std::vector<const rpc::Client*> services;  // those that a checkout asks, beside the executors
   LeaderLog& leaders;
   resilience::PolicyInForce* policies;
+  orders::ForcedBreakers& forced_breakers;
   const base::Clock& clock;
   const checkout::Keys& keys;
   const crypto::CustomerTokens& customer_tokens;

@@ -26,7 +26,7 @@ bookstore_library(NAME order_executor LAYER 4
        wire.h
   SRCS database_clock.cc event_log.cc metrics.cc options.cc projector.cc rpc_participants.cc
        rpc_peers.cc service.cc service_admin.cc service_group.cc status_log.cc wire.cc
-  DEPS base causality contracts failure_policy_file order_executor_disk order_executor_node orders postgres process rpc
+  DEPS base causality contracts forced_breakers order_executor_disk order_executor_node orders postgres process rpc
        telemetry
   EXTERNAL absl threads)
 

@@ -115,7 +115,7 @@ rpc::Client::Config participant_config(std::string name, std::vector<std::string
 RpcParticipants::RpcParticipants(const Config& config, const base::Clock& clock,
                                  base::Random& random)
     : timeout_ms_(config.timeout_ms),
-      policies_(*config.policies),
+      may_ask_(config.may_ask),
       clock_(clock),
       inventory_(participant_config("inventory", config.inventory, config.policies), clock, random),
       payment_(participant_config("payment", config.payment, config.policies), clock, random) {}
@@ -126,14 +126,9 @@ std::vector<rpc::BreakerReport> RpcParticipants::breakers() const {
   return breakers;
 }
 
-bool RpcParticipants::set_breaker(const std::string& target,
-                                  resilience::CircuitBreaker::Mode mode) {
-  if (target != inventory_.peer() && target != payment_.peer()) return false;
-  policies_.force({target, resilience::Work::kExecution}, mode);
-  return true;
-}
-
 void RpcParticipants::call(const OutgoingCall& call, Done done) {
+  if (!may_ask_())
+    return done(absl::UnavailableError("the database has not said yet which breakers are forced"));
   // The coordinator asks again by itself, with a back-off of its own.
   const rpc::CallOptions options{.deadline = base::Deadline::after(clock_, timeout_ms_)};
   if (call.participant == Participant::kInventory) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -18,7 +19,10 @@ class RpcParticipants final : public Participants {
     std::vector<std::string> payment;
     // Payment answers PENDING after 1.5 s of a silent provider; later than this is no answer.
     base::DurationMs timeout_ms = 2'000;
-    resilience::PolicyInForce* policies = &resilience::PolicyInForce::of_process();
+    const resilience::PolicyInForce* policies = &resilience::PolicyInForce::of_process();
+    // While it says no, every call is UNAVAILABLE: nobody knows yet what operators have switched
+    // off.
+    std::function<bool()> may_ask = [] { return true; };
   };
   RpcParticipants(const Config& config, const base::Clock& clock, base::Random& random);
 
@@ -29,12 +33,10 @@ class RpcParticipants final : public Participants {
 
   // For operators. Any thread.
   std::vector<rpc::BreakerReport> breakers() const;
-  // False: `target` is no participant.
-  bool set_breaker(const std::string& target, resilience::CircuitBreaker::Mode mode);
 
  private:
   const base::DurationMs timeout_ms_;
-  resilience::PolicyInForce& policies_;
+  const std::function<bool()> may_ask_;
   const base::Clock& clock_;
   rpc::Client inventory_;
   rpc::Client payment_;

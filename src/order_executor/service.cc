@@ -4,10 +4,8 @@
 #include "base/status.h"
 #include "order_executor/wire.h"
 #include "process/version.h"
-#include "resilience/policy_file.h"
 #include "rpc/breaker_wire.h"
 #include "rpc/error_detail.h"
-#include "telemetry/log.h"
 
 namespace bookstore::order_executor {
 namespace {
@@ -183,22 +181,6 @@ void add_status(rpc::Server& server, Node& node, const RpcParticipants& particip
       });
 }
 
-void add_set_breaker(rpc::Server& server, Node& node, RpcParticipants& participants) {
-  server.handle_async(
-      wire::kSetBreaker,
-      [&node, &participants](std::shared_ptr<rpc::ServerCall>, wire::SetBreakerRequest request,
-                             std::function<void(absl::StatusOr<wire::SetBreakerReply>)> respond) {
-        const auto mode = resilience::mode_from_text(request.mode());
-        if (!mode || !participants.set_breaker(request.target(), *mode))
-          return respond(wrong("inventory or payment is automatic, forced_open or observing"));
-        telemetry::log(telemetry::Level::kWarning, "breaker_set",
-                       {{"peer", request.target()}, {"mode", request.mode()}});
-        wire::SetBreakerReply reply;
-        reply.set_leader(node.status().leader);
-        respond(reply);
-      });
-}
-
 }  // namespace
 
 absl::StatusOr<Submit> read_submit(const wire::SubmitRequest& request,
@@ -227,11 +209,10 @@ absl::StatusOr<Submit> read_submit(const wire::SubmitRequest& request,
   return submit;
 }
 
-void add_service(rpc::Server& server, Node& node, RpcParticipants& participants) {
+void add_service(rpc::Server& server, Node& node, const RpcParticipants& participants) {
   add_submit(server, node);
   add_get_order(server, node);
   add_status(server, node, participants);
-  add_set_breaker(server, node, participants);
   add_admin(server, node);
   add_group(server, node);
 }

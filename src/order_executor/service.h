@@ -10,9 +10,9 @@
 namespace bookstore::order_executor {
 
 // The gRPC face of the node: bookstore.order_executor.v1.OrderExecutor. `node` and
-// `participants`, whose breakers operators see and set, outlive the server's last call. Before
+// `participants`, whose breakers operators see, outlive the server's last call. Before
 // server.start().
-void add_service(rpc::Server& server, Node& node, RpcParticipants& participants);
+void add_service(rpc::Server& server, Node& node, const RpcParticipants& participants);
 
 // Its part for operators; add_service() adds it.
 void add_admin(rpc::Server& server, Node& node);

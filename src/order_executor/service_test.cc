@@ -202,14 +202,8 @@ TEST_F(ServiceTest, EveryReplyTellsTheTimeThatAnAcceptBeforeIsReckonedFrom) {
   EXPECT_GE(status->time_ms(), got->time_ms());
 }
 
-TEST_F(ServiceTest, AnOperatorSwitchesPaymentOffAndOnAgain) {
+TEST_F(ServiceTest, ItsBreakersComeWithItsStatus) {
   using State = resilience::CircuitBreaker::State;
-  const auto say = [&](const std::string& target, const std::string& mode) {
-    wire::SetBreakerRequest word;
-    word.set_target(target);
-    word.set_mode(mode);
-    return client_->call_and_wait(wire::kSetBreaker, word, within(10'000)).status().code();
-  };
   const auto states = [&] {
     wire::StatusRequest asked;
     asked.set_with_breakers(true);
@@ -219,15 +213,21 @@ TEST_F(ServiceTest, AnOperatorSwitchesPaymentOffAndOnAgain) {
       by_target[breaker.target()] = rpc::read_breaker(breaker).value().now.state;
     return by_target;
   };
-  const auto at_first = states();
-  EXPECT_EQ(at_first.size(), 2u) << "before any order, too";
-  ASSERT_EQ(say("payment", "forced_open"), absl::StatusCode::kOk);
+  EXPECT_EQ(states().size(), 2u) << "before any order, too";
+  policies_.force({"payment", resilience::Work::kExecution},
+                  resilience::CircuitBreaker::Mode::kForcedOpen);
   EXPECT_EQ(states().at("payment"), State::kForcedOpen);
   EXPECT_EQ(states().at("inventory"), State::kClosed);
-  EXPECT_EQ(say("fraud", "forced_open"), absl::StatusCode::kInvalidArgument);
-  EXPECT_EQ(say("payment", "ajar"), absl::StatusCode::kInvalidArgument);
-  ASSERT_EQ(say("payment", "automatic"), absl::StatusCode::kOk);
-  EXPECT_EQ(states(), at_first);
+}
+
+TEST_F(ServiceTest, NobodyIsAskedBeforeItIsKnownWhatOperatorsHaveSwitchedOff) {
+  RpcParticipants ignorant(
+      {.inventory = {"127.0.0.1:1"}, .payment = {"127.0.0.1:1"}, .may_ask = [] { return false; }},
+      clock_, random_);
+  std::promise<absl::Status> ended;
+  ignorant.call({}, [&](const auto& answers) { ended.set_value(answers.status()); });
+  EXPECT_TRUE(absl::IsUnavailable(ended.get_future().get()));
+  EXPECT_EQ(ignorant.inventory().counters().calls + ignorant.payment().counters().calls, 0u);
 }
 
 }  // namespace

@@ -10,6 +10,11 @@ bookstore_library(NAME orders LAYER 3
   DEPS base causality orders_core postgres telemetry
   EXTERNAL threads)
 
+bookstore_library(NAME forced_breakers LAYER 3
+  HDRS forced_breakers.h SRCS forced_breakers.cc
+  DEPS base failure_policy_file postgres resilience telemetry
+  EXTERNAL absl threads)
+
 bookstore_test(NAME orders_core_test LABELS fast pure DEPS orders_core
   SRCS key_decision_test.cc state_test.cc)
 bookstore_test(NAME orders_test LABELS fast database DEPS orders postgres_test_database

@@ -12,6 +12,7 @@
 #include "catalogue/store.h"
 #include "contracts/methods.h"
 #include "http/client.h"
+#include "json/json.h"
 #include "platform/breakable.h"
 #include "platform/certificates.h"
 #include "platform/executor_group.h"
@@ -52,11 +53,31 @@ std::string all_addresses(const Endpoints& endpoints) {
   return absl::StrJoin(addresses, ",");
 }
 
-bool answers_ready(uint16_t port, const base::Clock& clock) {
+absl::StatusOr<http::Response> ask_readyz(uint16_t port, const base::Clock& clock) {
   http::Client client("127.0.0.1", port, clock);
-  const auto response =
-      client.request("GET", "/readyz", {}, "", base::Deadline::after(clock, kProbeMs));
-  return response.ok() && response->status == 200;
+  return client.request("GET", "/readyz", {}, "", base::Deadline::after(clock, kProbeMs));
+}
+
+// The reason of one check of /readyz; empty: it has none, or there is no such check.
+std::string reason_of(const absl::StatusOr<http::Response>& readyz, std::string_view name) {
+  const auto report = json::parse(readyz.ok() ? readyz->body : "");
+  const json::Value* const checks =
+      report.ok() && report->is_object() ? report->get_object().if_contains("checks") : nullptr;
+  if (checks == nullptr) return "";
+  for (const json::Value& check : checks->as_array()) {
+    const json::Value* const reason = check.as_object().if_contains("reason");
+    if (check.at("name").as_string() == name && reason != nullptr && reason->is_string())
+      return std::string(reason->get_string());
+  }
+  return "";
+}
+
+// A shop that an operator has closed must come up all the same, or nobody could open it again.
+bool has_come_up(uint16_t port, const base::Clock& clock) {
+  const auto readyz = ask_readyz(port, clock);
+  if (!readyz.ok()) return false;
+  return readyz->status == 200 || (!reason_of(readyz, "breakers").empty() &&
+                                   readyz->body.find("not asked yet") == std::string::npos);
 }
 
 }  // namespace
@@ -340,8 +361,8 @@ void Platform::add_door_options(std::vector<std::string>& argv) const {
 absl::Status Platform::wait_until_ready(const ServiceName& service) {
   const uint16_t port = readiness_port(service, endpoints_);
   return wait_for_service(
-      service.name, [&] { return answers_ready(port, clock_); }, *supervisor_, *logs_, stop_,
-      clock_, base::Deadline::after(clock_, kServiceMs));
+      service.name, [&] { return has_come_up(port, clock_); }, *supervisor_, *logs_, stop_, clock_,
+      base::Deadline::after(clock_, kServiceMs));
 }
 
 // Suggestions compute the vectors of new books after they start. A platform that is not through
@@ -408,6 +429,8 @@ void Platform::introduce() {
   console_.table({"what", "where"}, rows);
   if (!left_out_.empty())
     console_.line("the last run had " + absl::StrJoin(left_out_, " ") + "; this one has not");
+  const std::string switched_off = reason_of(ask_readyz(endpoints_.http_port, clock_), "breakers");
+  if (!switched_off.empty()) console_.line(switched_off);
   console_.line("ready in " + terminal::format_duration(clock_.steady_ms() - started_ms_));
 }
 

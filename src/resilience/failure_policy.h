@@ -74,7 +74,7 @@ class PolicyInForce {
   void refuse(std::string why);
   std::string complaint() const;
 
-  // An operator's word over the file's, until it is released or the process ends. kAutomatic
+  // An operator's word over the file's, until it is released (orders/forced_breakers.h). kAutomatic
   // releases it.
   void force(const Target& target, Mode mode);
   void release(const Target& target);

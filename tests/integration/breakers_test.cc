@@ -58,6 +58,17 @@ TEST_F(Breakers, NobodyIsChargedUntilPaymentIsReleasedWhoeverLeads) {
   ASSERT_TRUE(spares_payment()) << "the next one has heard it, too";
   EXPECT_EQ(shop().captures(id).value_or(-1), 0);
 
+  platform().let_up(name);
+  for (int member = 1; member <= 3; ++member) {
+    if (member != first) {
+      ASSERT_EQ(platform().kill_service(platform::executor_name(member)), absl::OkStatus());
+    }
+  }
+  for (const auto deadline = within(30'000); leader() == 0;)
+    ASSERT_FALSE(deadline.passed(platform().clock()));
+  ASSERT_TRUE(spares_payment()) << "nobody is left who ran when it was said";
+  EXPECT_EQ(shop().captures(id).value_or(-1), 0);
+
   const cli::AdminReply released = say("automatic");
   ASSERT_EQ(released.status, 200) << released.body;
   EXPECT_THAT(released.body.at("forced").as_array(), ::testing::IsEmpty());

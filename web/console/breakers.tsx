@@ -9,7 +9,7 @@ import { nameOf, type Cluster, type Stretch } from './state';
 
 interface Change { at: string; state: 'closed' | 'open'; calls: number; failures: number; slow: number; last_error: string }
 export interface Breaker {
-  target: string; work: string; name: string; address: string; state: 'closed' | 'open' | 'half_open' | 'forced_open' | 'observing'; by_operator?: boolean; since: string | null;
+  target: string; work: string; name: string; address: string; state: 'closed' | 'open' | 'half_open' | 'forced_open' | 'observing'; by_operator?: boolean; said?: { by: string; reason: string } | null; since: string | null;
   calls: number; failures: number; slow: number; refused: number; trial_in_ms: number | null; changes: Change[];
 }
 
@@ -48,10 +48,10 @@ const OTHER_WORK: Record<string, { name: string; without: string }> = {
 const failed = ({ calls, failures, slow }: Pick<Change, 'calls' | 'failures' | 'slow'>) =>
   `${count(failures)} of ${plural(calls, 'call')} failed${slow > 0 ? `, ${count(slow)} took over a second` : ''}`;
 
-function why({ state, since, refused, trial_in_ms, changes, ...now }: Breaker, at: number): string {
+function why({ state, said: word, since, refused, trial_in_ms, changes, ...now }: Breaker, at: number): string {
   if (state === 'closed' || state === 'observing') return now.calls > 0 ? `${failed(now)} in ten seconds` : 'no calls in ten seconds';
   const trip = changes.findLast((change) => change.state === 'open');
-  if (state === 'forced_open') return `for ${duration(Math.max(0, at - Date.parse(since!)))}. ${plural(refused, 'call')} spared.`;
+  if (state === 'forced_open') return `for ${duration(Math.max(0, at - Date.parse(since!)))}. ${plural(refused, 'call')} spared.${word ? ` ${word.by}: “${word.reason}”` : ''}`;
   const next = state === 'half_open' ? 'A few calls try now.' : trial_in_ms ? `Tried again in ${duration(trial_in_ms)}.` : 'The next call tries.';
   return `for ${duration(Math.max(0, at - Date.parse(since!)))}${trip ? `: ${failed(trip)}` : ''}. ${plural(refused, 'call')} spared. ${next}`;
 }
@@ -142,7 +142,7 @@ export function Breakers() {
   useEffect(() => {
     let timer = 0, over = false;
     const look = () => ask<{ items: Breaker[] }>('/admin/v1/breakers')
-      .then(({ items }) => { setBreakers(items); setError(''); }, (refused) => setError(said(refused)))
+      .then(({ items }) => { setBreakers([...items].sort((a, b) => Number(a.state === 'closed') - Number(b.state === 'closed'))); setError(''); }, (refused) => setError(said(refused)))
       .then(() => ask<{ policy: Policy }>('/admin/v1/policy'))
       .then((answer) => setPolicy(answer.policy), () => setPolicy(undefined))
       .then(() => { if (!over) timer = window.setTimeout(look, LOOK_MS); });
@@ -153,7 +153,7 @@ export function Breakers() {
   return (
     <main id="main" tabIndex={-1} aria-busy={!breakers && !error}>
       <h1>What orders do without a service</h1>
-      <p>A service that fails is not asked for a while, so that no shopper waits for it. Each orchestrator finds that out for itself; this is the one that serves this page. For accepted orders it is the executor that leads.</p>
+      <p>A service that fails is not asked for a while, so that no shopper waits for it. Each orchestrator finds that out for itself; this is the one that serves this page. For accepted orders it is the executor that leads. What you decide yourself holds for the whole shop, until you end it.</p>
       {error && <p role="alert">{error}</p>}
       {breakers && <ul className="breakers">
         {breakers.map((breaker) => <Row key={`${breaker.target} ${breaker.work} ${breaker.address}`} breaker={breaker} then={without(breaker, breakers, policy)} name={nameFor(breaker, cluster)} span={span} renew={renew} />)}

@@ -83,11 +83,6 @@ struct FakeExecutor {
                      return absl::StatusOr<contracts::executor::ConfigureReply>(
                          absl::UnimplementedError("no test asks for it"));
                    });
-    server->handle(contracts::executor::kSetBreaker,
-                   [](rpc::ServerCall&, const contracts::executor::SetBreakerRequest&) {
-                     return absl::StatusOr<contracts::executor::SetBreakerReply>(
-                         absl::UnimplementedError("as a version that does not know it"));
-                   });
     const auto port = server->start();
     return port.ok() ? "127.0.0.1:" + std::to_string(*port) : "";
   }

@@ -1,0 +1,128 @@
+#include "orders/forced_breakers.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "base/status.h"
+#include "postgres/error.h"
+#include "resilience/policy_file.h"
+#include "telemetry/log.h"
+
+namespace bookstore::orders {
+namespace {
+
+using resilience::PolicyInForce;
+using resilience::Work;
+using Mode = PolicyInForce::Mode;
+
+constexpr base::DurationMs kReadMs = 1'000;
+
+constexpr postgres::Statement kAllForced{
+    "SELECT target, work, mode, said_by, reason FROM orders.forced_breakers"};
+constexpr postgres::Statement kForce{
+    "INSERT INTO orders.forced_breakers (target, work, mode, said_by, reason) VALUES ($1, $2, $3, "
+    "$4, $5) "
+    "ON CONFLICT (target, work) DO UPDATE SET mode = $3, said_by = $4, reason = $5"};
+constexpr postgres::Statement kRelease{
+    "DELETE FROM orders.forced_breakers WHERE target = $1 AND work = $2"};
+
+Mode mode_in(const ForcedBreakers::Words& words, const PolicyInForce::Target& target) {
+  const auto found = words.find(target);
+  return found == words.end() ? Mode::kAutomatic : found->second.mode;
+}
+
+}  // namespace
+
+ForcedBreakers::~ForcedBreakers() {
+  {
+    const std::lock_guard lock(mutex_);
+    stopping_ = true;
+  }
+  stop_.notify_one();
+  if (thread_.joinable()) thread_.join();
+}
+
+void ForcedBreakers::follow() {
+  read_if_possible();
+  thread_ = std::thread([this] {
+    std::unique_lock lock(mutex_);
+    while (
+        !stop_.wait_for(lock, std::chrono::milliseconds(kFollowMs), [this] { return stopping_; })) {
+      lock.unlock();
+      read_if_possible();
+      lock.lock();
+    }
+  });
+}
+
+absl::Status ForcedBreakers::say(const PolicyInForce::Target& target, const Word& word,
+                                 base::Deadline deadline) {
+  const std::string work(resilience::to_text(target.second));
+  const auto written =
+      word.mode == Mode::kAutomatic
+          ? pool_.query(kRelease, {target.first, work}, deadline)
+          : pool_.query(kForce,
+                        {target.first, work, std::string(resilience::to_text(word.mode)), word.by,
+                         word.reason},
+                        deadline);
+  BOOKSTORE_RETURN_IF_ERROR(written.status());
+  return read(deadline);
+}
+
+bool ForcedBreakers::known() const {
+  const std::lock_guard lock(mutex_);
+  return words_.has_value();
+}
+
+ForcedBreakers::Words ForcedBreakers::words() const {
+  const std::lock_guard lock(mutex_);
+  return words_.value_or(Words());
+}
+
+// A database that is away is told by /readyz.
+void ForcedBreakers::read_if_possible() {
+  read(base::Deadline::after(pool_.clock(), kReadMs)).IgnoreError();
+}
+
+absl::Status ForcedBreakers::read(base::Deadline deadline) {
+  const std::lock_guard lock(reading_);
+  const auto rows = pool_.query(kAllForced, {}, deadline);
+  constexpr std::string_view kUndefinedTable =
+      "42P01";  // not migrated yet, so nobody has said anything
+  if (postgres::sqlstate(rows.status()) == kUndefinedTable) {
+    put_in_force({});
+    return absl::OkStatus();
+  }
+  BOOKSTORE_RETURN_IF_ERROR(rows.status());
+  Words words;
+  for (const postgres::Row row : *rows) {
+    const auto work = std::ranges::find(resilience::kWorks, row.text("work"),
+                                        [](Work one) { return resilience::to_text(one); });
+    const auto mode = resilience::mode_from_text(row.text("mode"));
+    if (work == resilience::kWorks.end() || !mode) continue;  // of a later version
+    words[{row.text("target"), *work}] = {*mode, row.text("said_by"), row.text("reason")};
+  }
+  put_in_force(std::move(words));
+  return absl::OkStatus();
+}
+
+void ForcedBreakers::put_in_force(Words words) {
+  const Words before = this->words();
+  Words either = words;
+  either.insert(before.begin(), before.end());
+  for (const auto& [target, word] : either) {
+    const Mode mode = mode_in(words, target);
+    if (mode == mode_in(before, target)) continue;
+    policies_.force(target, mode);
+    telemetry::log(telemetry::Level::kWarning, "breaker_set",
+                   {{"peer", target.first},
+                    {"work", std::string(resilience::to_text(target.second))},
+                    {"mode", std::string(resilience::to_text(mode))}});
+  }
+  // Last: who hears known() finds it in force.
+  const std::lock_guard lock(mutex_);
+  words_ = std::move(words);
+}
+
+}  // namespace bookstore::orders

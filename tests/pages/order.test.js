@@ -47,6 +47,30 @@ test('an order is cancelled after one question, and its books can go back', asyn
   await page.getByRole('button', { name: 'Put the books back in the cart' }).click();
   await hasHeading(page, 'Cart');
   assert.equal((await keptHere(page)).cart.items.length, ORDER.lines.length);
+  const once = (await keptHere(page)).cart.items.map(({ quantity }) => quantity);
+  await page.goBack();
+  await page.getByRole('button', { name: 'Put the books back in the cart' }).click();
+  await hasHeading(page, 'Cart');
+  assert.deepEqual((await keptHere(page)).cart.items.map(({ quantity }) => quantity), once);
+});
+
+test('a cancellation without an answer is neither done nor failed, and is tried again', async (t) => {
+  const { page, becomes } = await follow(t, { status: 'accepted' });
+  let silent = true;
+  await page.route(`**/v1/orders/${ID}/cancel`, (route) => route.fulfill(silent
+    ? { status: 503, json: { code: 'outcome_unknown', status: 503, retryable: true } } : { json: becomes({ status: 'canceled' }) }));
+  await page.getByRole('button', { name: 'Cancel this order' }).click();
+  await page.getByRole('button', { name: 'Yes, cancel it' }).click();
+  await page.getByText('We do not know yet whether it is cancelled.').waitFor();
+  silent = false;
+  await hasHeading(page, 'Cancelled.');
+  assert.equal(await page.getByText(/We do not know yet|goes on/).count(), 0);
+});
+
+test('a shop that falls silent right after the purchase leaves no empty page', async (t) => {
+  const page = await visit(t, `/orders/${ID}`, { kept: MINE, before: (empty) => empty.route(`**/v1/orders/${ID}{,/events}`, () => {}) });
+  await hasHeading(page, 'Your order has reached us.');
+  await page.getByText('No answer from the shop just now.').waitFor();
 });
 
 test('too late to cancel', async (t) => {

@@ -63,16 +63,20 @@ export function useOrder(id: string) {
   // Only while somebody looks: a browser has few connections to one shop, and other tabs need them.
   useEffect(() => {
     let ended = false;
+    let seen = false;  // before that an open connection proves nothing, and the page is empty
     let stop = () => {};
     let patience = 0;
     const heard: Heard = {
       here: () => {
+        if (!seen) return;
         clearTimeout(patience);
         patience = 0;
         setLost(false);
       },
       order: (next) => {
         ended = over(next);
+        seen = true;
+        heard.here();
         hear(next);
       },
       lost: () => { patience ||= window.setTimeout(() => setLost(true), PATIENCE_MS); },
@@ -81,6 +85,7 @@ export function useOrder(id: string) {
     const look = () => {
       stop();
       stop = document.hidden || ended ? () => {} : listen(id, heard);
+      if (!seen && !document.hidden) heard.lost();
     };
     look();
     document.addEventListener('visibilitychange', look);

@@ -69,26 +69,51 @@ function Steps({ order }: { order: Order }) {
 
 // ---- Cancelling asks once, in place ---------------------------------------------------------------------------
 
+const CANCEL_TRIES = 30;
+const CANCEL_AGAIN_MS = 2000;
+// Without an answer nobody knows: the executors may have written it down a moment before they fell silent.
+const NOT_CANCELLED = {
+  trying: 'We do not know yet whether it is cancelled. This page keeps trying: please stay until it says.',
+  unknown: 'We could not find out whether it is cancelled. Unless this page says so, your order goes on: please try again.',
+  refused: 'We could not cancel it. Your order goes on.',
+  late: 'Too late to cancel: your books are already being set aside.',
+};
+
 function Cancel({ order, hear }: { order: Order; hear: (order: Order) => void }) {
   const [asking, setAsking] = useState<'no' | 'sure' | 'working' | 'kept'>('no');
-  const [said, setSaid] = useState('');
+  const [outcome, setOutcome] = useState<keyof typeof NOT_CANCELLED>();
   const button = useRef<HTMLButtonElement>(null);
   useEffect(() => { if (asking === 'kept') button.current?.focus(); }, [asking]);
+  const possible = order.status === 'accepted' || order.status === 'in_review';
+  const wanted = useRef(false);  // until the order has moved on, or the page is left
+  useEffect(() => {
+    wanted.current = possible;
+    return () => { wanted.current = false; };
+  }, [possible]);
 
-  async function cancel() {
+  async function cancel(tries = 1) {
     setAsking('working');
     try {
       const { body } = await askAsCustomer<Order>(`/v1/orders/${order.id}/cancel`, { method: 'POST', body: {} });
       hear(body);
       document.querySelector('main')?.focus();
     } catch (reason) {
-      const late = reason instanceof Problem && reason.status === 409;
-      setSaid(late ? 'Too late to cancel: your books are already being set aside.' : 'We could not cancel it just now. Your order goes on.');
+      const status = reason instanceof Problem ? reason.status : 503;
+      const unknown = status >= 500 || status === 429;
+      if (unknown && tries < CANCEL_TRIES) {
+        setOutcome('trying');
+        setTimeout(() => wanted.current && cancel(tries + 1), CANCEL_AGAIN_MS);
+        return;
+      }
+      setOutcome(unknown ? 'unknown' : status === 409 ? 'late' : 'refused');
       setAsking('kept');
     }
   }
 
-  const possible = order.status === 'accepted' || order.status === 'in_review';
+  // What the order itself says is newer than any answer.
+  const begun = order.status === 'executing' || order.status === 'needs_attention';
+  const said = !outcome ? '' : possible ? NOT_CANCELLED[outcome] : begun ? NOT_CANCELLED.late
+    : order.status === 'completed' ? 'It was too late to cancel.' : '';
   if (!possible && !said) return null;
   return (
     <p className="actions">
@@ -98,10 +123,10 @@ function Cancel({ order, hear }: { order: Order; hear: (order: Order) => void })
           <button className="button" aria-disabled={asking === 'working'} onClick={() => asking === 'sure' && cancel()}>
             {asking === 'working' ? 'Cancelling …' : 'Yes, cancel it'}
           </button>
-          <button className="button text" autoFocus onClick={() => setAsking('kept')}>Keep it</button>
+          {asking === 'sure' && <button className="button text" autoFocus onClick={() => setAsking('kept')}>Keep it</button>}
         </span>
       )}
-      <span role="status">{said}</span>
+      <span role="status" className={said ? 'notice wait' : undefined}>{said}</span>
     </p>
   );
 }
@@ -143,7 +168,8 @@ function WhatNext({ order, instead, inCart }: { order: Order; instead?: string; 
   if (inCart && ofBank(order)) return <Link className="button" href="/cart/checkout">Pay with another card</Link>;
   if (inCart && cameToNothing(order)) return <Link className="button" href="/cart">Back to the cart</Link>;
   const putBack = () => {
-    cart.putBack(order.lines.map(({ book_id, quantity }) => ({ book_id, quantity })));
+    const missing = order.lines.filter((line) => !cart.items().some(({ book_id }) => book_id === line.book_id));
+    cart.putBack(missing.map(({ book_id, quantity }) => ({ book_id, quantity })));
     go('/cart');
   };
   return <button className="button second" onClick={putBack}>Put the books back in the cart</button>;
@@ -160,7 +186,8 @@ export function OrderPage({ id }: { id: string }) {
   const [late, setLate] = useState(false);
   useEffect(() => {
     setLate(false);
-    const timer = setTimeout(() => setLate(true), LATE_MS);
+    const waited_ms = typeof order === 'object' ? Math.max(0, Date.now() - Date.parse(order.updated_at)) : 0;
+    const timer = setTimeout(() => setLate(true), LATE_MS - waited_ms);
     return () => clearTimeout(timer);
   }, [id, status]);
 
@@ -173,7 +200,7 @@ export function OrderPage({ id }: { id: string }) {
       </main>
     );
   }
-  if (!order) return <main id="main" className="order" tabIndex={-1} aria-busy>{lost && <Lost />}</main>;
+  if (!order) return <main id="main" className="order" tabIndex={-1} aria-busy={!lost}>{lost && <><Lost /><h1>{mine ? 'Your order has reached us.' : 'Your order'}</h1></>}</main>;
   const again = order.lines.map(({ book_id }) => orderedAgain(all, id, book_id));
   const instead = cameToNothing(order) && again.every(Boolean) ? again[0]?.id : undefined;
   const inCart = !instead && order.lines.some((line) => all.cart?.items.some(({ book_id }) => book_id === line.book_id));
@@ -186,7 +213,7 @@ export function OrderPage({ id }: { id: string }) {
       <div role="status"><h1>{heading}</h1><p className="lead">{then}{instead && ' You have ordered these books again since.'}</p></div>
       {goesOn && <Steps order={order} />}
       {mine && nothing && <p className="actions"><WhatNext {...{ order, instead, inCart }} /></p>}
-      {mine && <Cancel order={order} hear={hear} />}
+      {mine && <Cancel key={order.id} order={order} hear={hear} />}
       {mine && <Books order={order} />}
       <dl className="facts">
         {own?.to && !nothing && <><dt>Goes to</dt><dd>{own.to.map((part, i) => [i > 0 && ', ', <bdi key={i}>{part}</bdi>])}</dd></>}

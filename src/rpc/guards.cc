@@ -88,7 +88,9 @@ std::vector<BreakerReport> Guards::reports() {
   for (Line& line : lines_) {
     const Work work = line.guard.target().second;
     const bool by_operator = forced.contains(line.guard.target());
-    if (!line.used && work != config_.main_work && !by_operator) continue;
+    // Every process hears of a word about execution, and only the executors have such calls.
+    const bool concerns_us = by_operator && work != Work::kExecution;
+    if (!line.used && work != config_.main_work && !concerns_us) continue;
     line.guard.follow(now_ms);
     BreakerReport report{.peer = config_.peer,
                          .name = peer_.name,

@@ -48,6 +48,13 @@ TEST_F(Breakers, NobodyIsChargedUntilPaymentIsReleasedWhoeverLeads) {
       text_of(shop().checkout(cli::checkout_body(shopper(), {kPlenty.id, 1}), new_key()), "/id");
   ASSERT_TRUE(spares_payment());
 
+  const json::Value shown = admin().get("/breakers").value().body;
+  EXPECT_EQ(std::ranges::count_if(
+                shown.at("items").as_array(),
+                [](const json::Value& one) { return one.at("state") == "forced_open"; }),
+            1)
+      << shown;
+
   const int64_t first = leader();
   ASSERT_NE(first, 0);
   const std::string name = platform::executor_name(static_cast<int>(first));

@@ -51,7 +51,7 @@ const failed = ({ calls, failures, slow }: Pick<Change, 'calls' | 'failures' | '
 function why({ state, said: word, since, refused, trial_in_ms, changes, ...now }: Breaker, at: number): string {
   if (state === 'closed' || state === 'observing') return now.calls > 0 ? `${failed(now)} in ten seconds` : 'no calls in ten seconds';
   const trip = changes.findLast((change) => change.state === 'open');
-  if (state === 'forced_open') return `for ${duration(Math.max(0, at - Date.parse(since!)))}. ${plural(refused, 'call')} spared.${word ? ` ${word.by}: “${word.reason}”` : ''}`;
+  if (state === 'forced_open') return `${since ? `for ${duration(Math.max(0, at - Date.parse(since)))}` : 'since before this process started'}. ${plural(refused, 'call')} spared.${word ? ` ${word.by}: “${word.reason}”` : ''}`;
   const next = state === 'half_open' ? 'A few calls try now.' : trial_in_ms ? `Tried again in ${duration(trial_in_ms)}.` : 'The next call tries.';
   return `for ${duration(Math.max(0, at - Date.parse(since!)))}${trip ? `: ${failed(trip)}` : ''}. ${plural(refused, 'call')} spared. ${next}`;
 }

@@ -9,6 +9,7 @@
 #include <thread>
 
 #include "base/random.h"
+#include "catalogue/import.h"
 #include "suggestions/book_text.h"
 #include "suggestions/demand.h"
 #include "suggestions/purchase_follower.h"
@@ -135,6 +136,21 @@ TEST_F(Purchases, WhatSellsNowComesBeforeWhatSoldLongAgo) {
           "FROM suggestions.book_buyers WHERE book_id = 'new'");
   EXPECT_NEAR(buyers_now(rows[0].real("demand"), rows[0].real("week")), 5, 0.01);
   EXPECT_THAT(ask({.books = {"mine"}, .limit = 5}), IsEmpty()) << "a page is not for bestsellers";
+}
+
+TEST_F(Purchases, ACustomerWhoseBooksHaveLeftTheShopIsShownWhatSells) {
+  put({"dune", "Dune", {"Frank Herbert"}, {}, ""});
+  put({"gone", "Gone", {"Somebody"}, {}, ""});
+  orders_->complete(TestOrders::customer(20), email(20), {"gone"});
+  count_all();
+  ASSERT_TRUE(
+      catalogue::remove_book("gone", TestDatabase::shared().pool(), deadline()).value_or(false));
+  const Recommender::Question his{
+      .customer_id = TestOrders::customer(20), .by_history = true, .limit = 5};
+  EXPECT_THAT(ask(his), IsEmpty());
+  for (int n = 1; n <= 5; ++n) orders_->complete(TestOrders::customer(n), email(n), {"dune"});
+  count_all();
+  EXPECT_THAT(reasons(ask(his)), ElementsAre("dune: bought by 5 customers"));
 }
 
 TEST_F(Purchases, OneShopperMovesNoPairHoweverOften) {

@@ -48,11 +48,12 @@ absl::StatusOr<std::vector<Suggestion>> Recommender::suggest(const Question& que
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(deadline));
   auto found = Store::read_near(results, near_at);
   auto by_purchases = PurchaseStore::read_found(results, purchases_at);
-  if (found.unknown) {
+  // A customer whose books have all left the shop has asked for none of them: he gets what sells.
+  if (found.unknown && !question.books.empty()) {
     return rpc::refuse(absl::StatusCode::kNotFound, "unknown_book",
                        "the catalogue has none of these books");
   }
-  if (found.unindexed && by_purchases.empty()) {
+  if (found.unindexed && !found.unknown && by_purchases.empty()) {
     return rpc::refuse(absl::StatusCode::kUnavailable, "not_indexed",
                        "these books have no vector yet", /*retryable=*/true, kNotIndexedRetryMs);
   }

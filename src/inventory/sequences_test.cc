@@ -206,5 +206,19 @@ TEST_F(InventorySequences, SqlAndThePureTableAgree) {
   EXPECT_EQ(given.size(), participant::kAnswers.size() - 1) << "nothing is ever pending here";
 }
 
+// Found by seed 2169749716: in memory it raised the fence, and the old leader was refused too
+// early.
+TEST_F(InventorySequences, ACallWithoutOrdersLeavesTheFenceWhereItIs) {
+  import({"emma"}, {1});
+  InMemoryInventory in_memory({{"emma", 1}});
+  const std::vector<OrderCall> orders = {{new_order(), {{"emma", 1}}, {}}};
+
+  EXPECT_TRUE(ask(Ask::kPrepare, 2, {}).empty());
+  EXPECT_TRUE(in_memory.call(Ask::kPrepare, 2, {}).empty());
+
+  EXPECT_EQ(ask(Ask::kPrepare, 1, orders)[0].answer, Answer::kPrepared);
+  EXPECT_EQ(in_memory.call(Ask::kPrepare, 1, orders)[0].answer, Answer::kPrepared);
+}
+
 }  // namespace
 }  // namespace bookstore::inventory

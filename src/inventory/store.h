@@ -25,7 +25,8 @@ class Store {
 
   // The answers in the order of the calls; the same order id twice or a malformed line is
   // INVALID_ARGUMENT for the whole call. An error status means that nobody knows whether it
-  // happened: ask again, every call is idempotent.
+  // happened: ask again, every call is idempotent. A call without orders changes nothing, not even
+  // the fence.
   absl::StatusOr<std::vector<OrderAnswer>> call(Ask ask, uint64_t fence,
                                                 const std::vector<OrderCall>& orders,
                                                 base::Deadline deadline);

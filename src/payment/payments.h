@@ -40,7 +40,7 @@ class Payments {
 
   // The answers in the order of the calls; the same order id twice or a malformed order is
   // INVALID_ARGUMENT for the whole call. An error status means that nobody knows how far it got:
-  // ask again, every call is idempotent.
+  // ask again, every call is idempotent. A call without orders changes nothing, not even the fence.
   absl::StatusOr<std::vector<OrderAnswer>> call(Ask ask, uint64_t fence,
                                                 const std::vector<OrderCall>& orders,
                                                 base::Deadline deadline);

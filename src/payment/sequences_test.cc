@@ -319,5 +319,20 @@ TEST_F(PaymentSequences, SqlAndThePureTableAgree) {
   EXPECT_EQ(given.size(), participant::kAnswers.size());
 }
 
+TEST_F(PaymentSequences, ACallWithoutOrdersLeavesTheFenceWhereItIs) {
+  restart(*sandbox_);
+  InMemoryPayments in_memory;
+  InMemoryProvider provider;
+  const std::vector<OrderCall> orders = {{new_order(), "", kSequencesPrice, {}}};
+
+  ASSERT_TRUE(payments_->call(Ask::kAbort, 2, {}, deadline()).ok());
+  EXPECT_TRUE(ask(in_memory, provider, Ask::kAbort, 2, {}).empty());
+
+  const auto answers = payments_->call(Ask::kAbort, 1, orders, deadline());
+  ASSERT_TRUE(answers.ok()) << answers.status();
+  EXPECT_EQ((*answers)[0].answer, Answer::kAborted);
+  EXPECT_EQ(ask(in_memory, provider, Ask::kAbort, 1, orders)[0].answer, Answer::kAborted);
+}
+
 }  // namespace
 }  // namespace bookstore::payment

@@ -12,6 +12,7 @@ InMemoryInventory::InMemoryInventory(const std::map<std::string, int64_t>& stock
 
 std::vector<OrderAnswer> InMemoryInventory::call(Ask ask, uint64_t fence,
                                                  const std::vector<OrderCall>& orders) {
+  if (orders.empty()) return {};
   highest_fence_ = std::max(highest_fence_, fence);
   LockedRows locked{.highest_fence = highest_fence_, .orders = {}, .stock = {}};
   for (const OrderCall& order : orders) {

@@ -5,6 +5,7 @@
 namespace bookstore::payment {
 
 Begun InMemoryPayments::begin(Ask ask, uint64_t fence, const std::vector<OrderCall>& orders) {
+  if (orders.empty()) return {};
   LockedRows locked = lock(fence, orders);
   Writes writes;
   Begun begun = begin_call("payment", ask, fence, orders, locked, writes);

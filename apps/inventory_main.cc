@@ -30,7 +30,7 @@ int run(int argc, char** argv) {
   inventory::add_service(server, store, process.metrics());
   server.export_metrics(process.metrics());
 
-  process.readiness().ask("postgresql", [&probe] { return probe.reason(); });
+  process.readiness().ask("postgresql", [&probe] { return probe.trouble(); });
   const auto port = server.start();
   if (!port.ok()) return process.fail(port.status());
   telemetry::log(telemetry::Level::kInfo, "listening", {{"port", std::to_string(*port)}});

@@ -34,7 +34,7 @@ int main(int argc, char** argv) {
   backends.forced_breakers.follow();
   backends.export_metrics(process.metrics());
   postgres::HealthProbe probe(backends.pool);
-  process.readiness().ask("postgresql", [&probe] { return probe.reason(); });
+  process.readiness().ask("postgresql", [&probe] { return probe.trouble(); });
   process.readiness().remark("checkouts", [&backends] { return backends.runner.complaint(); });
   process.readiness().remark("breakers", [&backends] {
     return orchestrator::switched_off_remark(*backends.shop.policies);

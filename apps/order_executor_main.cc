@@ -67,7 +67,7 @@ int run(int argc, char** argv) {
   process.readiness().ask("executor", [&] { return node.status().not_ready_reason; });
   process.readiness().ask(
       "clock", [&] { return node.status().warning; }, /*required=*/false);
-  process.readiness().ask("postgresql", [&] { return probe.reason(); });
+  process.readiness().ask("postgresql", [&] { return probe.trouble(); });
   if (const auto port = server.start(); !port.ok()) return process.fail(port.status());
   if (const auto status = process.start(); !status.ok()) return process.fail(status);
   process.set_ready(true);

@@ -64,7 +64,7 @@ int run(int argc, char** argv) {
   payment::add_metrics(process.metrics(), payments, sweeper);
   server.export_metrics(process.metrics());
 
-  process.readiness().ask("postgresql", [&probe] { return probe.reason(); });
+  process.readiness().ask("postgresql", [&probe] { return probe.trouble(); });
   const auto port = server.start();
   if (!port.ok()) return process.fail(port.status());
   telemetry::log(telemetry::Level::kInfo, "listening", {{"port", std::to_string(*port)}});

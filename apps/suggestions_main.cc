@@ -61,7 +61,7 @@ int run(int argc, char** argv) {
                     [&](const auto& id, auto epoch) { service.forget(id, epoch); });
   server.export_metrics(process.metrics());
   process::Readiness& readiness = process.readiness();
-  readiness.ask("postgresql", [&probe] { return probe.reason(); });
+  readiness.ask("postgresql", [&probe] { return probe.trouble(); });
   readiness.ask(
       "index", [&] { return indexer.behind() + model.fault(); }, /*required=*/false);
   readiness.ask(

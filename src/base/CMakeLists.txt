@@ -1,5 +1,5 @@
 bookstore_library(NAME base LAYER 0
-  HDRS bytes.h check.h clock.h crash_point.h currency.h deadline.h durable_writes.h expiring_map.h free_space.h ids.h ip_address.h mailbox.h money.h progress.h random.h status.h typed_text.h worker_pool.h
+  HDRS bytes.h check.h clock.h crash_point.h currency.h deadline.h durable_writes.h expiring_map.h free_space.h ids.h ip_address.h mailbox.h money.h progress.h random.h status.h trouble.h typed_text.h worker_pool.h
   SRCS bytes.cc check.cc clock.cc crash_point.cc free_space.cc currency.cc ids.cc ip_address.cc money.cc random.cc status.cc typed_text.cc worker_pool.cc
   EXTERNAL absl xxhash threads)
 if(BOOKSTORE_CRASH_POINTS)

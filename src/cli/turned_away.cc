@@ -28,7 +28,7 @@ std::vector<std::string> turned_away(const std::string& orchestrator, const json
   for (const json::Value& check : checks->get_array()) {
     if (!denies(check, "ready")) continue;
     const std::string reason = text_at(check, "/reason");
-    const bool sells = denies(check, "required") || postgres::sells_on_one_server(reason);
+    const bool sells = denies(check, "required") || text_at(check, "/code") == postgres::kOneServer;
     sentences.push_back(absl::StrCat(orchestrator, sells ? " is degraded: " : " takes no orders: ",
                                      text_at(check, "/name"), ": ", reason));
   }

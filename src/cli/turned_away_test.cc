@@ -25,7 +25,7 @@ TEST(TurnedAway, WhatOrdersCannotDoWithoutIsToldApartFromWhatTheyCan) {
 
 TEST(TurnedAway, AShopThatHasFailedOverTakesOrders) {
   const auto readyz = json::parse(R"({"checks": [{"name": "postgresql", "ready": false,
-      "required": true, "reason": "no_standby: what is sold now is on one server alone"}]})");
+      "required": true, "code": "one_server", "reason": "in whatever words"}]})");
   EXPECT_THAT(turned_away("it", *readyz), ElementsAre(::testing::StartsWith("it is degraded")));
 }
 

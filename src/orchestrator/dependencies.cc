@@ -12,41 +12,52 @@
 namespace bookstore::orchestrator {
 namespace {
 
-constexpr char kNotAsked[] = "not asked yet";
+base::Trouble trouble_of(const absl::Status& health) {
+  const std::string_view code = absl::IsDeadlineExceeded(health) ? kNoAnswer
+                                : absl::IsUnavailable(health)    ? kUnreachable
+                                                                 : base::Trouble::kFailing;
+  return {code, base::str(health.message())};
+}
+
+// One that hangs needs a person and one that is gone does not, so the first outweighs the second.
+void add_trouble(const base::Trouble& one, base::Trouble& all) {
+  if (all.none() || one.code == kNoAnswer) all.code = one.code;
+  all.reason += (all.none() ? "" : "; ") + one.reason;
+}
 
 }  // namespace
 
 struct Dependencies::Probed {
   std::vector<std::unique_ptr<rpc::HealthCheck>> checks;
-  std::function<std::string(base::Deadline)> more;
+  std::function<base::Trouble(base::Deadline)> more;
   bool show_each = false;
   mutable std::mutex mutex;  // guards what follows
-  std::string reason = kNotAsked;
-  std::vector<std::string> reasons;  // of each check
+  base::Trouble trouble = base::Trouble::not_asked();
+  std::vector<base::Trouble> troubles;  // of each check
 
   void ask(const base::Clock& clock) {
     bool serves = false;
-    std::string failures;
-    std::vector<std::string> each(checks.size());
+    base::Trouble all;
+    std::vector<base::Trouble> each(checks.size());
     for (size_t i = 0; i < checks.size() && (show_each || !serves); ++i) {
       const auto status = checks[i]->ask(base::Deadline::after(clock, kTimeoutMs));
       serves = serves || status.ok();
       if (status.ok()) continue;
-      each[i] = base::str(status.message());
-      failures += (failures.empty() ? "" : "; ") + each[i];
+      each[i] = trouble_of(status);
+      add_trouble(each[i], all);
     }
-    if (serves) failures = more ? more(base::Deadline::after(clock, kTimeoutMs)) : "";
+    if (serves) all = more ? more(base::Deadline::after(clock, kTimeoutMs)) : base::Trouble();
     const std::lock_guard lock(mutex);
-    reason = std::move(failures);
-    reasons = std::move(each);
+    trouble = std::move(all);
+    troubles = std::move(each);
   }
-  std::string current() const {
+  base::Trouble current() const {
     const std::lock_guard lock(mutex);
-    return reason;
+    return trouble;
   }
-  std::string current(size_t check) const {
+  base::Trouble current(size_t check) const {
     const std::lock_guard lock(mutex);
-    return reasons.empty() ? kNotAsked : reasons[check];
+    return troubles.empty() ? base::Trouble::not_asked() : troubles[check];
   }
 };
 
@@ -61,9 +72,9 @@ Dependencies::Dependencies(std::vector<Service> services, process::Readiness& re
     }
     services_.push_back(probed);
     const auto reason = [probed, by_policy = service.required_now] {
-      std::string why = probed->current();
-      if (!why.empty() && by_policy && by_policy())
-        why += "; without it the failure policy refuses every order (`without_it`)";
+      base::Trouble why = probed->current();
+      if (!why.none() && by_policy && by_policy())
+        why.reason += "; without it the failure policy refuses every order (`without_it`)";
       return why;
     };
     readiness.ask(
@@ -92,29 +103,30 @@ Dependencies::~Dependencies() {
   thread_.join();
 }
 
-std::string spared_reason(const rpc::BreakerReport& breaker) {
+base::Trouble spared_reason(const rpc::BreakerReport& breaker) {
   using State = resilience::CircuitBreaker::State;
   if (breaker.now.state == State::kForcedOpen) {
     const std::string release =
         absl::StrCat("'./bookstore breakers release ", breaker.peer, "/",
                      base::absl_view(resilience::to_text(breaker.work)), "' ends that");
-    return absl::StrCat(
-        "no order is sent there: an operator has forced the breaker open, ",
-        breaker.by_operator ? release : "by the `mode` in the failure policy's file");
+    return {
+        kSwitchedOff,
+        absl::StrCat("no order is sent there: an operator has forced the breaker open, ",
+                     breaker.by_operator ? release : "by the `mode` in the failure policy's file")};
   }
-  if (breaker.now.state != State::kOpen || breaker.now.trial_in_ms == 0) return "";
-  return absl::StrCat("no order is sent there for another ", breaker.now.trial_in_ms,
-                      " ms: too many calls failed or were slow");
+  if (breaker.now.state != State::kOpen || breaker.now.trial_in_ms == 0) return {};
+  return {kBreakerOpen, absl::StrCat("no order is sent there for another ", breaker.now.trial_in_ms,
+                                     " ms: too many calls failed or were slow")};
 }
 
-std::string spared_reason(const rpc::Client& service) {
-  std::string reason;
+base::Trouble spared_reason(const rpc::Client& service) {
+  base::Trouble trouble;
   for (const rpc::BreakerReport& breaker : service.breakers()) {
     if (breaker.work != resilience::Work::kCheckout) continue;
-    reason = spared_reason(breaker);
-    if (reason.empty()) return "";  // one that is asked is enough
+    trouble = spared_reason(breaker);
+    if (trouble.none()) break;  // one that is asked is enough
   }
-  return reason;
+  return trouble;
 }
 
 std::vector<std::string> switched_off(const resilience::PolicyInForce& policies) {
@@ -126,11 +138,12 @@ std::vector<std::string> switched_off(const resilience::PolicyInForce& policies)
   return names;
 }
 
-std::string switched_off_remark(const resilience::PolicyInForce& policies) {
+base::Trouble switched_off_remark(const resilience::PolicyInForce& policies) {
   const std::vector<std::string> names = switched_off(policies);
-  if (names.empty()) return "";
-  return absl::StrCat("a person has forced open ", absl::StrJoin(names, ", "),
-                      "; './bookstore breakers' and Breakers at the console say how that ends");
+  if (names.empty()) return {};
+  return {kSwitchedOff,
+          absl::StrCat("a person has forced open ", absl::StrJoin(names, ", "),
+                       "; './bookstore breakers' and Breakers at the console say how that ends")};
 }
 
 namespace {
@@ -138,36 +151,42 @@ namespace {
 // An election is over sooner, and no order is refused for it.
 constexpr base::DurationMs kElectionMs = 3'000;
 
-std::string missing_leader(const std::vector<executor_client::MemberStatus>& members,
-                           base::DurationMs unseen_ms) {
+base::Trouble missing_leader(const executor_client::Client& executor,
+                             const std::vector<executor_client::MemberStatus>& members,
+                             base::DurationMs unseen_ms) {
   const absl::Status& first = members.front().status.status();
-  if (rpc::spared_for_ms(first)) return base::str(first.message());
-  if (unseen_ms < kElectionMs) return "";
+  if (rpc::spared_for_ms(first)) {
+    const bool forced = std::ranges::any_of(executor.breakers(), [](const auto& breaker) {
+      return breaker.now.state == resilience::CircuitBreaker::State::kForcedOpen;
+    });
+    return {forced ? kSwitchedOff : kBreakerOpen, base::str(first.message())};
+  }
+  if (unseen_ms < kElectionMs) return {};
   for (const executor_client::MemberStatus& member : members) {
     if (member.status.ok() && !member.status->leader_address().empty())
-      return absl::StrCat("member ", member.status->leader_id(),
-                          " leads and does not answer here (", member.status->leader_address(),
-                          ")");
+      return {kNoAnswer, absl::StrCat("member ", member.status->leader_id(),
+                                      " leads and does not answer here (",
+                                      member.status->leader_address(), ")")};
   }
-  return "no member that answers leads";
+  return {base::Trouble::kFailing, "no member that answers leads"};
 }
 
 }  // namespace
 
-std::string executor_reason(executor_client::Client& executor, LeaderLog& leaders,
-                            base::Deadline deadline) {
+base::Trouble executor_reason(executor_client::Client& executor, LeaderLog& leaders,
+                              base::Deadline deadline) {
   const auto members = executor.status({.deadline = deadline});
   leaders.note(members);
   const auto leader = std::find_if(members.begin(), members.end(), [](const auto& member) {
     return member.status.ok() && member.status->leader();
   });
-  if (leader == members.end()) return missing_leader(members, leaders.unseen_ms());
+  if (leader == members.end()) return missing_leader(executor, members, leaders.unseen_ms());
   if (!leader->status->not_ready_reason().empty()) return leader->status->not_ready_reason();
   for (const rpc::BreakerReport& breaker : executor.breakers()) {
     const bool of_leader = breaker.address == leader->address;
     if (of_leader && breaker.work == resilience::Work::kCheckout) return spared_reason(breaker);
   }
-  return "";
+  return {};
 }
 
 void Dependencies::run() {

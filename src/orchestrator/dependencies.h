@@ -5,11 +5,13 @@
 #include <memory>
 #include <mutex>
 #include <string>
+#include <string_view>
 #include <thread>
 #include <vector>
 
 #include "base/clock.h"
 #include "base/deadline.h"
+#include "base/trouble.h"
 #include "executor_client/client.h"
 #include "orchestrator/leader_log.h"
 #include "process/readiness.h"
@@ -17,6 +19,12 @@
 #include "rpc/health.h"
 
 namespace bookstore::orchestrator {
+
+// Codes of the troubles with another service.
+inline constexpr std::string_view kUnreachable = "unreachable";   // nobody listens there
+inline constexpr std::string_view kNoAnswer = "no_answer";        // it hangs
+inline constexpr std::string_view kBreakerOpen = "breaker_open";  // ends by itself
+inline constexpr std::string_view kSwitchedOff = "switched_off";  // ends when a person says so
 
 // Asks every service that a checkout needs for its health, once a second on a thread of its own,
 // so that /readyz can say at once which one is missing and why.
@@ -26,8 +34,8 @@ class Dependencies {
     std::string name;
     std::vector<std::string> addresses;  // one that serves is enough
     bool required = true;                // without it no order can be accepted
-    // Why one that serves can do no work all the same; empty: it can. May be null.
-    std::function<std::string(base::Deadline)> reason = nullptr;
+    // Why one that serves can do no work all the same; none: it can. May be null.
+    std::function<base::Trouble(base::Deadline)> reason = nullptr;
     // Of several addresses each is shown, too: "fraud-1", "fraud-2". Nothing needs a single one.
     bool show_each = false;
     // Where the failure policy says whether it is required. May be null.
@@ -56,18 +64,18 @@ class Dependencies {
 };
 
 // Why orders are not even sent to this service now, for whom it may look well: our breaker is open.
-// Empty: they are, or the next one is the trial that may close it.
-std::string spared_reason(const rpc::BreakerReport& breaker);
-std::string spared_reason(const rpc::Client& service);
+// None: they are, or the next one is the trial that may close it.
+base::Trouble spared_reason(const rpc::BreakerReport& breaker);
+base::Trouble spared_reason(const rpc::Client& service);
 
 // "inventory/execution": the breakers that a person has forced open, by the file or by hand.
 std::vector<std::string> switched_off(const resilience::PolicyInForce& policies);
-// Of those, lest one be forgotten. Empty: there are none.
-std::string switched_off_remark(const resilience::PolicyInForce& policies);
+// Of those, lest one be forgotten. None: there are none.
+base::Trouble switched_off_remark(const resilience::PolicyInForce& policies);
 
 // What the executor's leader says against taking an order now, or why no order is sent to it. Who
 // it is goes to `leaders`.
-std::string executor_reason(executor_client::Client& executor, LeaderLog& leaders,
-                            base::Deadline deadline);
+base::Trouble executor_reason(executor_client::Client& executor, LeaderLog& leaders,
+                              base::Deadline deadline);
 
 }  // namespace bookstore::orchestrator

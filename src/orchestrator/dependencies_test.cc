@@ -36,12 +36,13 @@ TEST(Dependencies, AServiceIsReadyWhileOneOfItsAddressesServes) {
       clock);
   EXPECT_TRUE(eventually(clock, [&] { return readiness.report().ready; }));
   EXPECT_TRUE(eventually(clock, [&] {
-    return readiness.report().checks.at(1).reason == "127.0.0.1:1 cannot be reached";
+    return readiness.report().checks.at(1).trouble.reason == "127.0.0.1:1 cannot be reached";
   }));
+  EXPECT_EQ(readiness.report().checks.at(1).trouble.code, kUnreachable);
 
   executor.server->set_serving(false);
   EXPECT_TRUE(eventually(clock, [&] { return !readiness.report().ready; }));
-  EXPECT_THAT(readiness.report().checks.at(0).reason,
+  EXPECT_THAT(readiness.report().checks.at(0).trouble.reason,
               HasSubstr(address + " says that it does not serve"));
   executor.server->set_serving(true);
   EXPECT_TRUE(eventually(clock, [&] { return readiness.report().ready; }));
@@ -59,11 +60,11 @@ TEST(Dependencies, OfSeveralInstancesEachIsShownAndNoSingleOneIsNeeded) {
   EXPECT_TRUE(eventually(clock, [&] { return readiness.report().ready; }));
   const auto checks = readiness.report().checks;
   ASSERT_EQ(checks.size(), 3u);
-  EXPECT_EQ(checks[0].reason, "");
+  EXPECT_EQ(checks[0].trouble.reason, "");
   EXPECT_EQ(checks[1].name, "fraud-1");
-  EXPECT_EQ(checks[1].reason, "127.0.0.1:1 cannot be reached");
+  EXPECT_EQ(checks[1].trouble.reason, "127.0.0.1:1 cannot be reached");
   EXPECT_EQ(checks[2].name, "fraud-2");
-  EXPECT_EQ(checks[2].reason, "");
+  EXPECT_EQ(checks[2].trouble.reason, "");
 }
 
 // The services are well, and yet each order would be refused: /readyz must not say ready.
@@ -84,7 +85,8 @@ TEST(Dependencies, AServiceThatNoOrderIsSentToIsNotReady) {
     policies.force(target, resilience::PolicyInForce::Mode::kForcedOpen);
     EXPECT_TRUE(eventually(clock, [&] { return !ready(); })) << target.first;
     for (const auto& each : platform.readiness.report().checks)
-      EXPECT_EQ(each.reason.empty(), each.name != check) << each.name << ": " << each.reason;
+      EXPECT_EQ(each.trouble.code, each.name == check ? kSwitchedOff : "")
+          << each.name << ": " << each.trouble.reason;
     policies.release(target);
     EXPECT_TRUE(eventually(clock, ready)) << target.first;
   }
@@ -96,11 +98,12 @@ TEST(Dependencies, WhatTheFileOrAnOperatorHasSwitchedOffIsNamed) {
   FailurePolicy file;
   file.calls[{"executor", Work::kBackground}] = {};
   resilience::PolicyInForce policies(file);
-  EXPECT_EQ(switched_off_remark(policies), "");
+  EXPECT_EQ(switched_off_remark(policies).reason, "");
   file.calls[{"inventory", Work::kExecution}].breaker.mode = kOff;
   policies.use(file);
   policies.force({"executor", Work::kBackground}, kOff);
-  EXPECT_THAT(switched_off_remark(policies), HasSubstr("executor/background, inventory/execution"));
+  EXPECT_THAT(switched_off_remark(policies).reason,
+              HasSubstr("executor/background, inventory/execution"));
 }
 
 TEST(Dependencies, ALeaderThatCannotBeReachedFromHereIsNamedOnceNoElectionTakesSoLong) {
@@ -117,12 +120,13 @@ TEST(Dependencies, ALeaderThatCannotBeReachedFromHereIsNamedOnceNoElectionTakesS
   executor_client::Client executor({.members = {"127.0.0.1:1", follower.start(clock)}}, clock,
                                    random);
   LeaderLog leaders(clock);
-  const auto reason = [&] {
+  const auto trouble = [&] {
     return executor_reason(executor, leaders, base::Deadline::after(clock, 10'000));
   };
-  EXPECT_EQ(reason(), "");
+  EXPECT_EQ(trouble().reason, "");
   clock.advance(5'000);
-  EXPECT_EQ(reason(), "member 1 leads and does not answer here (127.0.0.1:1)");
+  EXPECT_EQ(trouble().reason, "member 1 leads and does not answer here (127.0.0.1:1)");
+  EXPECT_EQ(trouble().code, kNoAnswer);
 }
 
 // Who waits until the shop is ready would wait for ever: only the next order can close it.
@@ -130,9 +134,10 @@ TEST(Dependencies, ABreakerWhoseTrialIsDueIsNoReason) {
   rpc::BreakerReport breaker{.peer = "payment"};
   breaker.now.state = resilience::CircuitBreaker::State::kOpen;
   breaker.now.trial_in_ms = 1'200;
-  EXPECT_THAT(spared_reason(breaker), HasSubstr("for another 1200 ms"));
+  EXPECT_THAT(spared_reason(breaker).reason, HasSubstr("for another 1200 ms"));
+  EXPECT_EQ(spared_reason(breaker).code, kBreakerOpen);
   breaker.now.trial_in_ms = 0;
-  EXPECT_EQ(spared_reason(breaker), "");
+  EXPECT_EQ(spared_reason(breaker).reason, "");
 }
 
 TEST(Dependencies, FraudDetectionIsRequiredWhereThePolicySellsNothingWithoutIt) {
@@ -148,7 +153,8 @@ TEST(Dependencies, FraudDetectionIsRequiredWhereThePolicySellsNothingWithoutIt) 
   policies.use({.without_fraud = resilience::WithoutFraud::kRefuse});
   EXPECT_FALSE(readiness.report().ready);
   for (const auto& each : readiness.report().checks)
-    EXPECT_EQ(each.reason.ends_with("(`without_it`)"), each.name == "fraud") << each.reason;
+    EXPECT_EQ(each.trouble.reason.ends_with("(`without_it`)"), each.name == "fraud")
+        << each.trouble.reason;
   policies.use(*before);
 }
 

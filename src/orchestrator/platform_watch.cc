@@ -35,21 +35,21 @@ json::Object group_json(const orders::WaitingOrders::Group& group) {
 }
 
 // Why an order cannot be executed now, as the executor's leader met it.
-std::string paused_reason(const std::vector<executor_client::MemberStatus>& members) {
+base::Trouble paused_reason(const std::vector<executor_client::MemberStatus>& members) {
   for (const auto& member : members) {
     if (member.status.ok() && member.status->leader() && member.status->inventory_paused()) {
-      return "it did not answer when last asked for stock";
+      return {kNoAnswer, "it did not answer when last asked for stock"};
     }
   }
-  return "";
+  return {};
 }
 
 // What somebody should know, though nothing is gone.
 json::Array remarks_json(const process::Readiness::Report& report) {
   json::Array remarks;
   for (const process::Readiness::Check& check : report.checks) {
-    if (check.remark || postgres::sells_on_one_server(check.reason))
-      remarks.emplace_back(check.name + ": " + check.reason);
+    if (check.remark || check.trouble.code == postgres::kOneServer)
+      remarks.emplace_back(check.name + ": " + check.trouble.reason);
   }
   return remarks;
 }
@@ -58,12 +58,13 @@ json::Array remarks_json(const process::Readiness::Report& report) {
 json::Array services_json(const process::Readiness::Report& report,
                           const std::vector<executor_client::MemberStatus>& members) {
   json::Array services;
-  const auto add = [&](const std::string& name, const std::string& problem, bool needed) {
-    services.push_back(json::Object{{"name", name}, {"problem", problem}, {"needed", needed}});
+  const auto add = [&](const std::string& name, const base::Trouble& trouble, bool needed) {
+    services.push_back(json::Object{
+        {"name", name}, {"code", trouble.code}, {"problem", trouble.reason}, {"needed", needed}});
   };
   for (const process::Readiness::Check& check : report.checks) {
     if (!check.remark && check.name != "executor" && check.name != "process") {
-      add(check.name, postgres::sells_on_one_server(check.reason) ? "" : check.reason,
+      add(check.name, check.trouble.code == postgres::kOneServer ? base::Trouble() : check.trouble,
           check.required);
     }
   }

@@ -53,7 +53,7 @@ TEST_F(PlatformWatchTest, TellsAtOnceWhoLeadsAndEachSecondHowOrdersDo) {
 }
 
 TEST_F(PlatformWatchTest, TellsWhatIsWrongThoughNobodyIsGone) {
-  platform_->readiness.remark("failure policy", [] { return "spoiled"; });
+  platform_->readiness.remark("failure policy", [] { return std::string("spoiled"); });
   EXPECT_THAT(look()->events("spoiled"), HasSubstr(R"("remarks":["failure policy: spoiled"])"));
 }
 

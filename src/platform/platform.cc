@@ -8,6 +8,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/strip.h"
 #include "base/status.h"
+#include "base/trouble.h"
 #include "catalogue/import.h"
 #include "catalogue/store.h"
 #include "contracts/methods.h"
@@ -58,26 +59,29 @@ absl::StatusOr<http::Response> ask_readyz(uint16_t port, const base::Clock& cloc
   return client.request("GET", "/readyz", {}, "", base::Deadline::after(clock, kProbeMs));
 }
 
-// The reason of one check of /readyz; empty: it has none, or there is no such check.
-std::string reason_of(const absl::StatusOr<http::Response>& readyz, std::string_view name) {
+// What each check of /readyz that is not ready complains of, by its name.
+std::map<std::string, base::Trouble> troubles_of(const absl::StatusOr<http::Response>& readyz) {
+  std::map<std::string, base::Trouble> troubles;
   const auto report = json::parse(readyz.ok() ? readyz->body : "");
   const json::Value* const checks =
       report.ok() && report->is_object() ? report->get_object().if_contains("checks") : nullptr;
-  if (checks == nullptr) return "";
+  if (checks == nullptr) return troubles;
   for (const json::Value& check : checks->as_array()) {
-    const json::Value* const reason = check.as_object().if_contains("reason");
-    if (check.at("name").as_string() == name && reason != nullptr && reason->is_string())
-      return std::string(reason->get_string());
+    if (!check.as_object().contains("code")) continue;
+    const auto text = [&](const char* field) { return std::string(check.at(field).as_string()); };
+    troubles[text("name")] = {text("code"), text("reason")};
   }
-  return "";
+  return troubles;
 }
 
 // A shop that an operator has closed must come up all the same, or nobody could open it again.
 bool has_come_up(uint16_t port, const base::Clock& clock) {
   const auto readyz = ask_readyz(port, clock);
-  if (!readyz.ok()) return false;
-  return readyz->status == 200 || (!reason_of(readyz, "breakers").empty() &&
-                                   readyz->body.find("not asked yet") == std::string::npos);
+  if (readyz.ok() && readyz->status == 200) return true;
+  const auto troubles = troubles_of(readyz);
+  return troubles.contains("breakers") && std::ranges::none_of(troubles, [](const auto& check) {
+           return check.second.code == base::Trouble::kNotAsked;
+         });
 }
 
 }  // namespace
@@ -429,7 +433,8 @@ void Platform::introduce() {
   console_.table({"what", "where"}, rows);
   if (!left_out_.empty())
     console_.line("the last run had " + absl::StrJoin(left_out_, " ") + "; this one has not");
-  const std::string switched_off = reason_of(ask_readyz(endpoints_.http_port, clock_), "breakers");
+  const std::string switched_off =
+      troubles_of(ask_readyz(endpoints_.http_port, clock_))["breakers"].reason;
   if (!switched_off.empty()) console_.line(switched_off);
   console_.line("ready in " + terminal::format_duration(clock_.steady_ms() - started_ms_));
 }

@@ -312,8 +312,9 @@ absl::Status check_standby(const std::string& conninfo, const base::Clock& clock
                              postgres::Connection::open(conninfo, clock, deadline));
   const bool several = postgres::names_several_servers(conninfo);
   const auto why = several ? postgres::why_no_standby : postgres::why_commits_wait;
-  BOOKSTORE_ASSIGN_OR_RETURN(std::string reason, why(*connection, deadline));
-  if (reason.empty()) return absl::OkStatus();
+  BOOKSTORE_ASSIGN_OR_RETURN(const base::Trouble trouble, why(*connection, deadline));
+  if (trouble.none()) return absl::OkStatus();
+  std::string reason = trouble.reason;
   if (several) {
     reason += ". To start without a standby name " + connection->server() +
               " alone in --database, and both again when there is one. Of the servers that answer "

@@ -28,50 +28,51 @@ constexpr Statement kStandbyBehind{
 constexpr char kRemedy[] =
     "bring it back, or sell without it, as a superuser at the primary: "
     "ALTER SYSTEM SET synchronous_standby_names = '', then SELECT pg_reload_conf()";
-constexpr char kOnOneServer[] = "what is sold now is on one server alone";
+
+base::Trouble commits_wait(const std::string& why) {
+  return {kNoStandby, absl::StrCat(why, ", and every commit waits for one; ", kRemedy)};
+}
+
+base::Trouble one_server(const std::string& why) {
+  return {kOneServer, absl::StrCat(why, ", so what is sold now is on one server alone")};
+}
 
 bool commits_ignore_standbys(const Row& row) {
   return row.raw("waits") == "off" || row.raw("waits") == "local";
 }
 
-std::string read_waiting(const Row& row) {
-  if (row.raw("names").empty() || commits_ignore_standbys(row)) return "";
+base::Trouble read_waiting(const Row& row) {
+  if (row.raw("names").empty() || commits_ignore_standbys(row)) return {};
   // Every role sees that somebody is attached, though not how.
-  if (row.int64(row.boolean("may_see") ? "synchronous" : "attached") > 0) return "";
-  return absl::StrCat("no_standby: none of synchronous_standby_names (", row.text("names"),
-                      ") is attached, and every commit waits for one; ", kRemedy);
+  if (row.int64(row.boolean("may_see") ? "synchronous" : "attached") > 0) return {};
+  return commits_wait("no standby: none of synchronous_standby_names (" + row.text("names") +
+                      ") is attached");
 }
 
-std::string read_standbys(const Row& row) {
-  if (std::string waiting = read_waiting(row); !waiting.empty()) return waiting;
-  if (row.raw("names").empty())
-    return absl::StrCat("no_standby: synchronous_standby_names is empty, so ", kOnOneServer);
+base::Trouble read_standbys(const Row& row) {
+  if (base::Trouble waiting = read_waiting(row); !waiting.none()) return waiting;
+  if (row.raw("names").empty()) return one_server("no standby: synchronous_standby_names is empty");
   if (commits_ignore_standbys(row))
-    return absl::StrCat("no_standby: synchronous_commit is ", row.text("waits"), ", so ",
-                        kOnOneServer);
+    return one_server("no standby: synchronous_commit is " + row.text("waits"));
   if (!row.boolean("may_see")) {
     return absl::StrCat(
         "this role may not see whether a standby is there: GRANT pg_read_all_stats "
         "TO \"",
         row.text("role"), "\"");
   }
-  return "";
+  return {};
 }
 
 }  // namespace
 
-absl::StatusOr<std::string> why_no_standby(Connection& connection, base::Deadline deadline) {
+absl::StatusOr<base::Trouble> why_no_standby(Connection& connection, base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const Result rows, connection.query(kStandbys, {}, deadline));
   return read_standbys(rows[0]);
 }
 
-absl::StatusOr<std::string> why_commits_wait(Connection& connection, base::Deadline deadline) {
+absl::StatusOr<base::Trouble> why_commits_wait(Connection& connection, base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const Result rows, connection.query(kStandbys, {}, deadline));
   return read_waiting(rows[0]);
-}
-
-bool sells_on_one_server(std::string_view reason) {
-  return reason.ends_with(kOnOneServer);
 }
 
 HealthProbe::HealthProbe(Pool& pool, base::DurationMs interval_ms, base::DurationMs timeout_ms)
@@ -90,12 +91,12 @@ HealthProbe::~HealthProbe() {
   thread_.join();
 }
 
-std::string HealthProbe::reason() const {
+base::Trouble HealthProbe::trouble() const {
   const std::lock_guard lock(mutex_);
-  return reason_;
+  return trouble_;
 }
 
-absl::StatusOr<std::string> HealthProbe::ask() {
+absl::StatusOr<base::Trouble> HealthProbe::ask() {
   const base::Deadline deadline = base::Deadline::after(pool_.clock(), timeout_ms_);
   if (!lease_.has_value() || !(*lease_)->alive()) {
     lease_.reset();
@@ -103,32 +104,31 @@ absl::StatusOr<std::string> HealthProbe::ask() {
     if (!lease.ok()) return lease.status();
     lease_.emplace(*std::move(lease));
   }
-  auto reason =
+  auto trouble =
       wants_standby_ ? why_no_standby(**lease_, deadline) : why_commits_wait(**lease_, deadline);
-  if (reason.ok() && reason->empty()) reason = why_standby_is_silent(deadline);
-  if (!reason.ok()) lease_.reset();
-  return reason;
+  if (trouble.ok() && trouble->none()) trouble = why_standby_is_silent(deadline);
+  if (!trouble.ok()) lease_.reset();
+  return trouble;
 }
 
 // A machine that loses power closes no connection: for a minute (wal_sender_timeout) the primary
 // lists it as streaming, and nothing is sold.
-absl::StatusOr<std::string> HealthProbe::why_standby_is_silent(base::Deadline deadline) {
+absl::StatusOr<base::Trouble> HealthProbe::why_standby_is_silent(base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const Result rows, (*lease_)->query(kStandbyBehind, {}, deadline));
   const base::SteadyMs now_ms = pool_.clock().steady_ms();
   const std::string position = rows.empty() ? "" : rows[0].text("position");
   if (std::exchange(standby_position_, position) != position) standby_moved_ms_ = now_ms;
-  if (position.empty() || now_ms - standby_moved_ms_ < timeout_ms_) return "";
-  return absl::StrCat("no_standby: the standby confirms nothing, and every commit waits for it; ",
-                      kRemedy);
+  if (position.empty() || now_ms - standby_moved_ms_ < timeout_ms_) return base::Trouble();
+  return commits_wait("the standby confirms nothing");
 }
 
 void HealthProbe::run() {
   std::unique_lock lock(mutex_);
   while (!stopping_) {
     lock.unlock();
-    const absl::StatusOr<std::string> answer = ask();
+    const absl::StatusOr<base::Trouble> answer = ask();
     lock.lock();
-    reason_ = answer.ok() ? *answer : base::describe(answer.status());
+    trouble_ = answer.ok() ? *answer : base::Trouble(base::describe(answer.status()));
     stop_.wait_for(lock, std::chrono::milliseconds(interval_ms_), [this] { return stopping_; });
   }
   lease_.reset();

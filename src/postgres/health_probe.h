@@ -8,18 +8,21 @@
 #include <thread>
 
 #include "base/clock.h"
+#include "base/trouble.h"
 #include "postgres/pool.h"
 
 namespace bookstore::postgres {
 
-// Why what is sold now would be lost with this server: no synchronous standby confirms it. Empty:
+// Codes of the troubles below.
+inline constexpr std::string_view kNoStandby = "no_standby";  // every commit waits for one
+inline constexpr std::string_view kOneServer = "one_server";  // orders get through all the same
+
+// Why what is sold now would be lost with this server: no synchronous standby confirms it. None:
 // one does.
-absl::StatusOr<std::string> why_no_standby(Connection& connection, base::Deadline deadline);
+absl::StatusOr<base::Trouble> why_no_standby(Connection& connection, base::Deadline deadline);
 // The worst of those reasons, which also holds for who wants no standby: the server answers every
-// question and finishes no commit. Empty: it does not wait for one that is missing.
-absl::StatusOr<std::string> why_commits_wait(Connection& connection, base::Deadline deadline);
-// Whether `reason` is one of why_no_standby() with which orders get through all the same.
-bool sells_on_one_server(std::string_view reason);
+// question and finishes no commit. None: it does not wait for one that is missing.
+absl::StatusOr<base::Trouble> why_commits_wait(Connection& connection, base::Deadline deadline);
 
 // Asks the database one small question again and again on a thread of its own, so that /readyz can
 // say why it is not there without waiting for it. Keeps one of the pool's connections for itself,
@@ -38,13 +41,13 @@ class HealthProbe {
   HealthProbe(const HealthProbe&) = delete;
   HealthProbe& operator=(const HealthProbe&) = delete;
 
-  // Empty when the last question was answered. Never waits. Any thread.
-  std::string reason() const;
+  // None when the last question was answered. Never waits. Any thread.
+  base::Trouble trouble() const;
 
  private:
   void run();
-  absl::StatusOr<std::string> ask();  // the reason
-  absl::StatusOr<std::string> why_standby_is_silent(base::Deadline deadline);
+  absl::StatusOr<base::Trouble> ask();
+  absl::StatusOr<base::Trouble> why_standby_is_silent(base::Deadline deadline);
 
   Pool& pool_;
   const bool wants_standby_;
@@ -54,9 +57,9 @@ class HealthProbe {
   // Where in the log a standby that is behind has stood, and since when; of the probe's thread.
   std::string standby_position_;
   base::SteadyMs standby_moved_ms_ = 0;
-  mutable std::mutex mutex_;  // guards reason_ and stopping_
+  mutable std::mutex mutex_;  // guards trouble_ and stopping_
   std::condition_variable stop_;
-  std::string reason_ = "not asked yet";
+  base::Trouble trouble_ = base::Trouble::not_asked();
   bool stopping_ = false;
   std::thread thread_;
 };

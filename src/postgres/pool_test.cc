@@ -110,7 +110,7 @@ TEST(Pool, ADatabaseThatIsBackIsToldWithHowLongItWasAway) {
 // Until the probe's reason is (not) empty; false after ten seconds.
 bool becomes(const HealthProbe& probe, bool ready) {
   const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(10);
-  while (probe.reason().empty() != ready) {
+  while (probe.trouble().reason.empty() != ready) {
     if (std::chrono::steady_clock::now() > end) return false;
     std::this_thread::yield();
   }
@@ -167,7 +167,7 @@ TEST(HealthProbe, ADatabaseThatHangsIsNotReady) {
   const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(10);
   while (hung.calls() < 3 && std::chrono::steady_clock::now() < end) std::this_thread::yield();
   ASSERT_GE(hung.calls(), 3) << "it was asked, more than once";
-  EXPECT_NE(probe.reason(), "");
+  EXPECT_NE(probe.trouble().reason, "");
 }
 
 TEST(HealthProbe, APoolThatIsBusyIsReady) {
@@ -175,11 +175,11 @@ TEST(HealthProbe, APoolThatIsBusyIsReady) {
   TestDatabase database(/*migrated=*/false);
   Pool pool({database.conninfo(), 2}, database.clock());
   const HealthProbe probe(pool, 5, 2'000);
-  ASSERT_TRUE(becomes(probe, true)) << probe.reason();
+  ASSERT_TRUE(becomes(probe, true)) << probe.trouble().reason;
   const auto busy = pool.acquire(database.deadline());
   ASSERT_TRUE(busy.ok()) << busy.status();
   EXPECT_EQ(pool.lent(), 2u) << "the probe keeps its own";
-  EXPECT_EQ(probe.reason(), "");
+  EXPECT_EQ(probe.trouble().reason, "");
 }
 
 TEST(HealthProbe, ASessionThatTheServerEndedIsReplaced) {
@@ -187,7 +187,7 @@ TEST(HealthProbe, ASessionThatTheServerEndedIsReplaced) {
   TestDatabase database(/*migrated=*/false);
   Pool pool({database.conninfo(), 1}, database.clock());
   const HealthProbe probe(pool, 5, 2'000);
-  ASSERT_TRUE(becomes(probe, true)) << probe.reason();
+  ASSERT_TRUE(becomes(probe, true)) << probe.trouble().reason;
   auto other = Connection::open(database.conninfo(), database.clock(), database.deadline());
   ASSERT_TRUE(other.ok()) << other.status();
   const absl::Status ended = (*other)->run(
@@ -195,7 +195,7 @@ TEST(HealthProbe, ASessionThatTheServerEndedIsReplaced) {
       "WHERE datname = current_database() AND pid <> pg_backend_pid()",
       database.deadline());
   ASSERT_TRUE(ended.ok()) << ended;
-  EXPECT_TRUE(becomes(probe, true)) << probe.reason();
+  EXPECT_TRUE(becomes(probe, true)) << probe.trouble().reason;
 }
 
 // It takes connections, as the kernel does for it, and says nothing: also not to who wants to

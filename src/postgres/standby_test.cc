@@ -58,9 +58,9 @@ class StandbyTest : public ::testing::Test {
   }
   std::string reason_once(const HealthProbe& probe, bool ready) const {
     const base::Deadline noticed = servers_.deadline();
-    while (probe.reason().empty() != ready && !noticed.passed(servers_.clock()))
+    while (probe.trouble().reason.empty() != ready && !noticed.passed(servers_.clock()))
       std::this_thread::yield();
-    return probe.reason();
+    return probe.trouble().reason;
   }
 
   TwoServers servers_;
@@ -114,14 +114,15 @@ TEST_F(StandbyTest, ACommitThatWaitedInVainForTheStandbyIsUnknown) {
 
 TEST_F(StandbyTest, TheProbeSaysWhyThereIsOneServerAlone) {
   Pool pool({servers_.conninfo(), 2}, servers_.clock());
-  const auto reason = [&] { return *why_no_standby(**pool.acquire(in_ms(5'000)), in_ms(5'000)); };
+  const auto trouble = [&] { return *why_no_standby(**pool.acquire(in_ms(5'000)), in_ms(5'000)); };
+  const auto reason = [&] { return trouble().reason; };
   EXPECT_EQ(reason(), "");
   ASSERT_TRUE(servers_.run(kFirst, "CREATE ROLE clerk LOGIN").ok());
   std::string as_clerk = servers_.conninfo();
   as_clerk.replace(as_clerk.find("//shop"), 6, "//clerk");
   {
     Pool clerk({as_clerk, 1}, servers_.clock());
-    EXPECT_THAT(*why_no_standby(**clerk.acquire(in_ms(5'000)), in_ms(5'000)),
+    EXPECT_THAT(why_no_standby(**clerk.acquire(in_ms(5'000)), in_ms(5'000))->reason,
                 HasSubstr("GRANT pg_read_all_stats TO \"clerk\""));
   }
   ASSERT_TRUE(servers_.kill(kSecond).ok());
@@ -133,7 +134,7 @@ TEST_F(StandbyTest, TheProbeSaysWhyThereIsOneServerAlone) {
     std::this_thread::yield();
   }
   EXPECT_THAT(reason(), HasSubstr("synchronous_standby_names is empty"));
-  EXPECT_TRUE(sells_on_one_server(reason()));
+  EXPECT_EQ(trouble().code, kOneServer);
 }
 
 TEST_F(StandbyTest, WhoNamesOneServerIsNotReadyWhileItWaitsForAnother) {
@@ -146,7 +147,7 @@ TEST_F(StandbyTest, WhoNamesOneServerIsNotReadyWhileItWaitsForAnother) {
   ASSERT_TRUE(servers_.kill(kSecond).ok());
   EXPECT_THAT(reason_once(probe, /*ready=*/false),
               HasSubstr("ALTER SYSTEM SET synchronous_standby_names"));
-  EXPECT_FALSE(sells_on_one_server(probe.reason()));
+  EXPECT_EQ(probe.trouble().code, kNoStandby);
   ASSERT_TRUE(servers_.wait_for_standby(kFirst, false).ok());
   EXPECT_EQ(reason_once(probe, /*ready=*/true), "");
 }

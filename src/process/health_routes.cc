@@ -10,9 +10,12 @@ http::Response readiness_response(const Readiness::Report& report) {
   for (const Readiness::Check& check : report.checks) {
     json::Object item;
     item["name"] = check.name;
-    item["ready"] = check.reason.empty();
+    item["ready"] = check.trouble.none();
     item["required"] = check.required;
-    if (!check.reason.empty()) item["reason"] = check.reason;
+    if (!check.trouble.none()) {
+      item["code"] = check.trouble.code;
+      item["reason"] = check.trouble.reason;
+    }
     checks.push_back(std::move(item));
   }
   json::Object body;

@@ -69,11 +69,11 @@ TEST(Process, ServesHealthReadinessAndMetricsOnItsOwnPort) {
   EXPECT_THAT(get("/readyz").body, HasSubstr("\"reason\":\"starting\""));
   process->set_ready(true);
   EXPECT_EQ(get("/readyz").status, 200);
-  process->readiness().ask("database", [] { return "connection refused"; });
+  process->readiness().ask("database", [] { return std::string("connection refused"); });
   EXPECT_EQ(get("/readyz").body,
             R"({"ready":false,"checks":[{"name":"process","ready":true,"required":true},)"
             R"({"name":"database","ready":false,"required":true,)"
-            R"("reason":"connection refused"}]})");
+            R"("code":"failing","reason":"connection refused"}]})");
 }
 
 // A symbol that is not exported is no error, only memory that is never given back.

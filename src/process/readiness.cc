@@ -13,18 +13,18 @@ void Readiness::set(const std::string& name, std::string reason) {
   told_.emplace_back(name, std::move(reason));
 }
 
-void Readiness::ask(std::string name, std::function<std::string()> reason_if_not, bool required) {
-  ask(std::move(name), std::move(reason_if_not), [required] { return required; });
+void Readiness::ask(std::string name, std::function<base::Trouble()> trouble, bool required) {
+  ask(std::move(name), std::move(trouble), [required] { return required; });
 }
 
-void Readiness::remark(std::string name, std::function<std::string()> text) {
-  ask(std::move(name), std::move(text), std::function<bool()>());
+void Readiness::remark(std::string name, std::function<base::Trouble()> trouble) {
+  ask(std::move(name), std::move(trouble), std::function<bool()>());
 }
 
-void Readiness::ask(std::string name, std::function<std::string()> reason_if_not,
+void Readiness::ask(std::string name, std::function<base::Trouble()> trouble,
                     std::function<bool()> required_now) {
   const std::lock_guard lock(mutex_);
-  asked_.push_back({std::move(name), std::move(reason_if_not), std::move(required_now)});
+  asked_.push_back({std::move(name), std::move(trouble), std::move(required_now)});
 }
 
 Readiness::Report Readiness::report() const {
@@ -37,13 +37,13 @@ Readiness::Report Readiness::report() const {
   }
   // Outside the lock: a check may take locks of its own.
   for (const Asked& check : asked) {
-    std::string reason = check.reason();
+    base::Trouble trouble = check.trouble();
     const bool remark = check.required == nullptr;
-    if (remark && reason.empty()) continue;
-    report.checks.push_back({check.name, std::move(reason), !remark && check.required(), remark});
+    if (remark && trouble.none()) continue;
+    report.checks.push_back({check.name, std::move(trouble), !remark && check.required(), remark});
   }
   for (const Check& check : report.checks) {
-    if (check.required && !check.reason.empty()) report.ready = false;
+    if (check.required && !check.trouble.none()) report.ready = false;
   }
   return report;
 }

@@ -6,6 +6,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/trouble.h"
+
 namespace bookstore::process {
 
 // Why this process cannot do its work now, dependency by dependency. Any thread.
@@ -13,21 +15,21 @@ class Readiness {
  public:
   struct Check {
     std::string name;
-    std::string reason;  // empty: ready
+    base::Trouble trouble;  // none: ready
     bool required = true;
     bool remark = false;  // about the process itself: it names no dependency
   };
   // A state that is told: "" is ready.
   void set(const std::string& name, std::string reason);
-  // A state that is asked at each report; `reason_if_not` must not block. What it refers to must
+  // A state that is asked at each report; `trouble` must not block. What it refers to must
   // outlive the last report. With `required` false a reason is shown but the process stays ready
   // (a degraded dependency).
-  void ask(std::string name, std::function<std::string()> reason_if_not, bool required = true);
+  void ask(std::string name, std::function<base::Trouble()> trouble, bool required = true);
   // As above, of what is needed at some times and not at others.
-  void ask(std::string name, std::function<std::string()> reason_if_not,
+  void ask(std::string name, std::function<base::Trouble()> trouble,
            std::function<bool()> required_now);
-  // What somebody should know, though work goes on. In a report only while it is not empty.
-  void remark(std::string name, std::function<std::string()> text);
+  // What somebody should know, though work goes on. In a report only while there is some.
+  void remark(std::string name, std::function<base::Trouble()> trouble);
 
   struct Report {
     bool ready = true;
@@ -38,7 +40,7 @@ class Readiness {
  private:
   struct Asked {
     std::string name;
-    std::function<std::string()> reason;
+    std::function<base::Trouble()> trouble;
     std::function<bool()> required;  // null: a remark
   };
   mutable std::mutex mutex_;  // guards both

@@ -20,11 +20,13 @@ TEST(Readiness, IsNotThereWhileOneRequiredPartHasAReason) {
 TEST(Readiness, ADegradedPartIsShownButDoesNotCount) {
   Readiness readiness;
   readiness.ask(
-      "suggestions", [] { return "connection refused"; }, /*required=*/false);
+      "suggestions", [] { return base::Trouble("unreachable", "connection refused"); },
+      /*required=*/false);
   const auto report = readiness.report();
   EXPECT_TRUE(report.ready);
   ASSERT_EQ(report.checks.size(), 1u);
-  EXPECT_EQ(report.checks[0].reason, "connection refused");
+  EXPECT_EQ(report.checks[0].trouble.reason, "connection refused");
+  EXPECT_EQ(report.checks[0].trouble.code, "unreachable");
 }
 
 TEST(Readiness, ARemarkIsThereOnlyWhileItSaysSomethingAndStopsNoWork) {
@@ -33,7 +35,8 @@ TEST(Readiness, ARemarkIsThereOnlyWhileItSaysSomethingAndStopsNoWork) {
   readiness.remark("failure policy", [&] { return text; });
   EXPECT_TRUE(readiness.report().checks.empty());
   text = "its file is spoiled";
-  EXPECT_EQ(readiness.report().checks.at(0).reason, text);
+  EXPECT_EQ(readiness.report().checks.at(0).trouble.reason, text);
+  EXPECT_EQ(readiness.report().checks.at(0).trouble.code, "failing");
   EXPECT_TRUE(readiness.report().ready);
 }
 

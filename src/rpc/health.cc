@@ -7,7 +7,6 @@
 #include <chrono>
 #include <future>
 
-#include "absl/strings/str_cat.h"
 #include "rpc/caller.h"
 #include "rpc/hand_off.h"
 #include "rpc/quiet.h"
@@ -55,14 +54,11 @@ class HealthCheck::Impl {
       ended.set_value(std::move(status));
     });
     const grpc::Status status = ended.get_future().get();
-    if (!status.ok()) {
-      const bool late = status.error_code() == grpc::StatusCode::DEADLINE_EXCEEDED;
-      return absl::UnavailableError(
-          absl::StrCat(address_, late ? " does not answer" : " cannot be reached"));
-    }
-    if (!says_serving(reply)) {
-      return absl::UnavailableError(absl::StrCat(address_, " says that it does not serve"));
-    }
+    if (status.error_code() == grpc::StatusCode::DEADLINE_EXCEEDED)
+      return absl::DeadlineExceededError(address_ + " does not answer");
+    if (!status.ok()) return absl::UnavailableError(address_ + " cannot be reached");
+    if (!says_serving(reply))
+      return absl::FailedPreconditionError(address_ + " says that it does not serve");
     return absl::OkStatus();
   }
 

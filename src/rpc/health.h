@@ -19,7 +19,8 @@ class HealthCheck {
   HealthCheck(const HealthCheck&) = delete;
   HealthCheck& operator=(const HealthCheck&) = delete;
 
-  // OK when it serves, else one sentence that names the address.
+  // OK when it serves, else one sentence that names the address: DEADLINE_EXCEEDED when it hangs,
+  // UNAVAILABLE when nobody listens, FAILED_PRECONDITION when it says that it does not serve.
   absl::Status ask(base::Deadline deadline);
 
  private:

@@ -56,10 +56,10 @@ const START = Date.parse('2026-12-19T03:08:00Z');
 
 // Looks a second apart; each names who leads, who is silent and which services are missing.
 function seen(...looks) {
-  return looks.reduce((state, { s, leader = 1, silent = [], missing = [], problem = 'no answer', remarks = [], switched_off = [], refused = 0, accepted = 40, ever = true }) => {
+  return looks.reduce((state, { s, leader = 1, silent = [], missing = [], code = 'failing', problem = 'no answer', remarks = [], switched_off = [], refused = 0, accepted = 40, ever = true }) => {
     const at = new Date(START + 1000 * s).toISOString();
     const members = [1, 2, 3].map((id) => ({ id, address: `m${id}`, term: 1, last: 9, behind: 0, problem: '', sync_p99_ms: 3, role: silent.includes(id) ? 'silent' : id === leader ? 'leader' : 'follower' }));
-    const services = ['payment', 'fraud'].map((name) => ({ name, needed: name === 'payment', problem: missing.includes(name) ? problem : '' }));
+    const services = ['payment', 'fraud'].map((name) => ({ name, needed: name === 'payment', code: missing.includes(name) ? code : '', problem: missing.includes(name) ? problem : '' }));
     const none = { orders: 0, oldest_at: null };
     const waiting = { accepted: { express: none }, needs_attention: none, in_review: none, ever_an_order: ever };
     const next = reduce(state, { type: 'cluster', data: { at, leader, term: 1, quorum: 2, members, services, remarks, switched_off } });
@@ -84,11 +84,11 @@ test('who is woken, and for what', () => {
 });
 
 test('nobody is told to wait for what does not come back by itself', () => {
-  const todo = (problem) => verdict({ s: 0, missing: ['payment'], problem }).todo;
-  assert.match(todo('127.0.0.1:7105 cannot be reached'), /^Nothing yet/);
-  assert.match(todo('127.0.0.1:7105 does not answer'), /kill -9/);
-  assert.match(todo('no order is sent there: an operator has forced the breaker open'), /under Breakers/);
-  assert.match(todo('something new'), /something new/);
+  const todo = (code) => verdict({ s: 0, missing: ['payment'], code, problem: 'something new' }).todo;
+  assert.match(todo('unreachable'), /^Nothing yet/);
+  assert.match(todo('no_answer'), /kill -9/);
+  assert.match(todo('switched_off'), /under Breakers/);
+  assert.match(todo('failing'), /something new/);
   assert.equal(verdict({ s: 0, remarks: ['failure policy: spoiled'] }).level, 'wait');
 });
 
@@ -138,8 +138,8 @@ test('the follower with whom the majority goes is not said to pause nothing', ()
 test('who goes and comes back is told with how long it was away', () => {
   assert.deepEqual(told({ s: 0 }, { s: 1, silent: [3] }, { s: 2, silent: [3] }, { s: 4 }),
     ['executor-3 stopped answering. It did not lead, so nothing paused.', 'executor-3 is back after 3.0 s.']);
-  assert.deepEqual(told({ s: 0 }, { s: 1, missing: ['payment'], problem: 'it cannot be reached' }), ['payment is gone: it cannot be reached.']);
-  assert.match(told({ s: 0 }, { s: 1, missing: ['payment'], problem: 'an operator has forced the breaker open' })[0], /^payment is switched off/);
+  assert.deepEqual(told({ s: 0 }, { s: 1, missing: ['payment'], code: 'unreachable', problem: 'it cannot be reached' }), ['payment is gone: it cannot be reached.']);
+  assert.match(told({ s: 0 }, { s: 1, missing: ['payment'], code: 'switched_off' })[0], /^payment is switched off/);
 });
 
 test('what nobody saw is not told, and what is heard twice counts once', () => {

@@ -12,7 +12,7 @@ const cluster = (at, { leader = 1, silent = [], missing = [] }) => ({
   at: iso(at), leader, term: 41, quorum: 2, orders: { waiting: 0, executing: 0, needs_attention: 0 }, why: [],
   members: [1, 2, 3].map((id) => member(id, leader, silent.includes(id))),
   services: ['verification', 'payment', 'inventory', 'postgresql', 'fraud', 'suggestions']
-    .map((name) => ({ name, needed: !['fraud', 'suggestions'].includes(name), problem: missing.includes(name) ? 'it does not answer' : '' })),
+    .map((name) => ({ name, needed: !['fraud', 'suggestions'].includes(name), code: missing.includes(name) ? 'no_answer' : '', problem: missing.includes(name) ? 'it does not answer' : '' })),
 });
 
 const second = (at, { accepted = 42, refused = 0, stuck = 1, reviews = 2, ever = true }) => ({

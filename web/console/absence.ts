@@ -3,12 +3,12 @@ import type { Service } from './state';
 
 export const IF_IT_HANGS = 'One that hangs is not started again: `./bookstore status` has its pid, and after `kill -9` it comes back.';
 
-// By the words of /readyz. What is not known here is quoted.
-export function absence({ name, problem }: Pick<Service, 'name' | 'problem'>): { is: string; todo: string } {
-  if (problem.includes('forced the breaker open')) return { is: 'is switched off', todo: `A person said that ${name} is not to be asked. End that under Breakers.` };
-  if (problem.startsWith('no_standby')) return { is: 'waits for its standby', todo: `${name} says: \`${problem}\`` };
+// By the codes of /readyz. What is not known here is quoted.
+export function absence({ name, code, problem }: Pick<Service, 'name' | 'code' | 'problem'>): { is: string; todo: string } {
+  if (code === 'switched_off') return { is: 'is switched off', todo: `A person said that ${name} is not to be asked. End that under Breakers.` };
+  if (code === 'no_standby') return { is: 'waits for its standby', todo: `${name} says: \`${problem}\`` };
   if (name === 'postgresql') return { is: 'is gone', todo: `Look at the database if this lasts: \`${problem}\`` };
-  if (problem.includes('not answer')) return { is: 'does not answer', todo: `Wait a moment. ${IF_IT_HANGS}` };
-  if (problem.includes('cannot be reached')) return { is: 'is gone', todo: 'Nothing yet: one that has died is started again. If it stays away: `./bookstore logs`' };
+  if (code === 'no_answer') return { is: 'does not answer', todo: `Wait a moment. ${IF_IT_HANGS}` };
+  if (code === 'unreachable') return { is: 'is gone', todo: 'Nothing yet: one that has died is started again. If it stays away: `./bookstore logs`' };
   return { is: 'is failing', todo: `Look into \`./bookstore logs\` if this lasts: ${problem}.` };
 }

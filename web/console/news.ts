@@ -6,7 +6,7 @@ import { isGone, leaderOf, nameOf, quorumOf, since, type Cluster, type State } f
 export type News = { at: number } & (
   | { event: 'leading'; member: string; after: string; silent: boolean; vacant_ms: number }
   | { event: 'no_leader'; silent: string[] }
-  | { event: 'gone'; name: string; member: boolean; problem: string }
+  | { event: 'gone'; name: string; member: boolean; code: string; problem: string }
   | { event: 'back'; name: string; member: boolean; away_ms: number; behind: number }
 );
 
@@ -24,16 +24,16 @@ export function newsOf(before: State, after: State, at: number): News[] {
   }
   if (isPaused(is) && !isPaused(was)) news.push({ at, event: 'no_leader', silent: gone });
   const people = (cluster: Cluster) => [
-    ...cluster.members.map((member) => ({ name: nameOf(member), member: true, gone: isGone(member), problem: member.problem, behind: member.behind })),
-    ...cluster.services.map(({ name, problem }) => ({ name, member: false, gone: problem !== '', problem, behind: 0 })),
+    ...cluster.members.map((member) => ({ name: nameOf(member), member: true, gone: isGone(member), code: '', problem: member.problem, behind: member.behind })),
+    ...cluster.services.map(({ name, code, problem }) => ({ name, member: false, gone: problem !== '', code, problem, behind: 0 })),
   ];
   const then = new Map(people(was).map((one) => [one.name, one]));
   for (const one of people(is)) {
     const earlier = then.get(one.name);
     if (!earlier || earlier.gone === one.gone) continue;
-    const { name, member, problem, behind } = one;
+    const { name, member, code, problem, behind } = one;
     const led = name === before.led?.name;  // its going is told with who leads since
-    if (one.gone && !led && !(member && isPaused(is))) news.push({ at, event: 'gone', name, member, problem });
+    if (one.gone && !led && !(member && isPaused(is))) news.push({ at, event: 'gone', name, member, code, problem });
     if (!one.gone) news.push({ at, event: 'back', name, member, behind, away_ms: at - (since(before, name)?.from ?? at) });
   }
   return news;

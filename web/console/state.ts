@@ -5,7 +5,7 @@ export interface Member {
   id: number; address: string; role: 'leader' | 'follower' | 'learner' | 'outside' | 'silent';
   term: number; last: number; behind: number; problem: string; sync_p99_ms: number;
 }
-export interface Service { name: string; problem: string; needed: boolean }
+export interface Service { name: string; code: string; problem: string; needed: boolean }
 export interface Cluster { at: string; leader: number | null; term: number; quorum: number; members: Member[]; services: Service[]; remarks?: string[]; switched_off?: string[] }
 export interface Group { orders: number; oldest_at: string | null }
 export interface Second {

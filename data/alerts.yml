@@ -31,8 +31,8 @@ groups:
         for: 5m
         labels: {severity: page}
         annotations:
-          summary: "{{ $labels.participant }} has not answered for five minutes. Orders are accepted and wait."
-          todo: "`./bookstore logs {{ $labels.participant }}`; they go on by themselves once it answers."
+          summary: "{{ $labels.participant }} has not answered for five minutes, or is switched off. Orders are accepted and wait."
+          todo: "`./bookstore cluster why` says which; they go on by themselves once it answers."
       - alert: ExecutorsDisagree
         expr: max(bookstore_executor_states_differing) > 0
         labels: {severity: page}
@@ -60,3 +60,10 @@ groups:
         annotations:
           summary: The failure policy's file is no good. The last good one is in force, but `up` would not start.
           todo: "`./bookstore status` names the file and the place."
+      - alert: BreakerIsStillForced
+        expr: max(bookstore_breakers_forced) > 0
+        for: 1h
+        labels: {severity: ticket}
+        annotations:
+          summary: An operator's word about a breaker has held for an hour. It does not end by itself.
+          todo: "`./bookstore breakers` says who said it, why, and how it is released."

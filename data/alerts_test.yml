@@ -40,3 +40,10 @@ tests:
           - {labels: '{alertname="ProcessIsGone"}', value: 1}
           - {labels: '{alertname="OrdersNeedAPerson"}', value: 1}
           - {labels: '{alertname="FailurePolicyIsSpoiled"}', value: 1}
+  - name: a breaker that was forced for half an hour is not forgotten, one that still is after an hour may be
+    interval: 1m
+    input_series:
+      - {series: 'bookstore_breakers_forced', values: '1x30 0x9 1x70'}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertname="BreakerIsStillForced",alertstate="firing"}) or vector(0)', eval_time: 90m, exp_samples: [{labels: '{}', value: 0}]}
+      - {expr: 'count(ALERTS{alertname="BreakerIsStillForced",alertstate="firing"}) or vector(0)', eval_time: 105m, exp_samples: [{labels: '{}', value: 1}]}

@@ -71,6 +71,9 @@ void PolicyOptions::report_to(Readiness& readiness, telemetry::Registry& metrics
   });
   metrics.export_level("bookstore_failure_policy_refused", "1 while the policy's file is no good.",
                        {}, [&in_force] { return in_force.complaint().empty() ? 0.0 : 1.0; });
+  metrics.export_level("bookstore_breakers_forced",
+                       "Breakers that an operator has forced open or to observe, and not released.",
+                       {}, [&in_force] { return static_cast<double>(in_force.forced().size()); });
 }
 
 void PolicyOptions::read_again() {

@@ -166,11 +166,7 @@ class OutageBench {
     pid_t pid = -1;
     const bool runs = wait_until(
         [&] {
-          const auto status = platform::read_status_file(benched_.state().status());
-          if (!status.ok()) return false;
-          const auto view =
-              std::ranges::find(status->services, service, &platform::ServiceView::name);
-          if (view != status->services.end()) pid = view->pid;
+          pid = platform::pid_in_status_file(benched_.state().status(), service);
           return pid > 0 && pid != but_not;
         },
         kPatienceMs);

@@ -131,11 +131,7 @@ std::vector<std::string> OwnPlatform::processes() const {
 
 pid_t OwnPlatform::pid_of(const std::string& process) const {
   if (process == kSupervisor) return platform::running_supervisor(state_).value_or(-1);
-  const auto status = platform::read_status_file(state_.status());
-  if (!status.ok()) return -1;
-  for (const platform::ServiceView& view : status->services)
-    if (view.name == process) return view.pid;
-  return -1;
+  return platform::pid_in_status_file(state_.status(), process);
 }
 
 absl::Status OwnPlatform::kill_now(const std::string& process, int signal) {

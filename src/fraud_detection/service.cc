@@ -258,18 +258,17 @@ void Service::count_verdicts(const Score& score, const Score* shadow) {
 }
 
 void export_metrics(const History& history, telemetry::Registry& metrics) {
-  using Counters = History::Counters;
-  const auto total = [&](const std::string& name, const std::string& help,
-                         uint64_t Counters::*count) {
+  using Tally = History::Counters;
+  const auto total = [&](const std::string& name, const std::string& help, uint64_t Tally::*count) {
     metrics.export_total("bookstore_fraud_history_" + name + "_total", help, {},
                          [&history, count] { return history.counters().*count; });
   };
-  total("written", "Attempts and declines stored.", &Counters::written);
+  total("written", "Attempts and declines stored.", &Tally::written);
   total("dropped", "Attempts and declines that were never stored: the queue was full.",
-        &Counters::dropped);
-  total("failures", "Reads and writes that failed.", &Counters::failures);
-  total("loaded", "Attempts read back at the start.", &Counters::loaded);
-  total("shared", "Attempts read that any of several instances has counted.", &Counters::shared);
+        &Tally::dropped);
+  total("failures", "Reads and writes that failed.", &Tally::failures);
+  total("loaded", "Attempts read back at the start.", &Tally::loaded);
+  total("shared", "Attempts read that any of several instances has counted.", &Tally::shared);
   metrics.export_level("bookstore_fraud_history_queued", "Attempts and declines not stored yet.",
                        {}, [&history] { return static_cast<double>(history.counters().queued); });
 }

@@ -81,4 +81,12 @@ absl::StatusOr<PlatformStatus> read_status_file(const std::filesystem::path& pat
   return status;
 }
 
+pid_t pid_in_status_file(const std::filesystem::path& path, std::string_view service) {
+  const auto status = read_status_file(path);
+  if (!status.ok()) return -1;
+  for (const ServiceView& view : status->services)
+    if (view.name == service) return view.pid;
+  return -1;
+}
+
 }  // namespace bookstore::platform

@@ -4,6 +4,7 @@
 
 #include <filesystem>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "absl/status/statusor.h"
@@ -21,5 +22,7 @@ struct PlatformStatus {
 
 absl::Status write_status_file(const std::filesystem::path& path, const PlatformStatus& status);
 absl::StatusOr<PlatformStatus> read_status_file(const std::filesystem::path& path);
+// Of the service as that file has it. -1: it does not run, or there is no such file.
+pid_t pid_in_status_file(const std::filesystem::path& path, std::string_view service);
 
 }  // namespace bookstore::platform

@@ -51,11 +51,7 @@ class TestPlatform {
   bool started() const { return started_; }
   const platform::StateDir& state() const { return *state_; }
   pid_t pid_of(const std::string& service) const {
-    const auto status = platform::read_status_file(state_->status());
-    if (!status.ok()) return -1;
-    for (const platform::ServiceView& view : status->services)
-      if (view.name == service) return view.pid;
-    return -1;
+    return platform::pid_in_status_file(state_->status(), service);
   }
 
  private:

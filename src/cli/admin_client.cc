@@ -9,38 +9,43 @@ namespace bookstore::cli {
 namespace {
 
 constexpr base::DurationMs kRequestMs = 10'000;  // longer than the platform itself gives an action
+constexpr base::DurationMs kProbeMs = 1'000;
+
+bool answers(const platform::Address& address, const base::Clock& clock) {
+  http::Client client(address.host, address.port, clock);
+  return client.request("GET", "/healthz", {}, "", base::Deadline::after(clock, kProbeMs)).ok();
+}
 
 }  // namespace
 
-absl::StatusOr<AdminTarget> find_admin(const AdminOptions& options) {
-  AdminTarget target;
+absl::StatusOr<std::vector<AdminTarget>> find_admins(const AdminOptions& options) {
   if (!options.url.empty()) {
-    BOOKSTORE_ASSIGN_OR_RETURN(target.address, platform::parse_address(options.url));
-    target.token_file = options.token_file;
-    if (target.token_file.empty())
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto address, platform::parse_address(options.url));
+    if (options.token_file.empty())
       return absl::InvalidArgumentError("--url needs --token-file, the operators' token of it");
-    return target;
+    return std::vector<AdminTarget>{{address, options.token_file}};
   }
   BOOKSTORE_ASSIGN_OR_RETURN(const platform::Endpoints endpoints,
                              platform::running_endpoints(platform::StateDir(options.state)));
-  target = {{"127.0.0.1", endpoints.http_port}, endpoints.admin_token_file};
-  if (!options.token_file.empty()) target.token_file = options.token_file;
-  if (target.token_file.empty())
+  std::filesystem::path token_file = options.token_file;
+  if (token_file.empty()) token_file = endpoints.admin_token_file;
+  if (token_file.empty())
     return absl::FailedPreconditionError("the platform in " + options.state.string() +
                                          " has no operators' token; start it again with this "
                                          "version, or name one with --token-file");
-  return target;
+  std::vector<AdminTarget> targets = {{{"127.0.0.1", endpoints.http_port}, token_file}};
+  for (int instance = 2; instance <= endpoints.orchestrators; ++instance)
+    targets.push_back({{"127.0.0.1", endpoints.http_port_of(instance)}, token_file});
+  return targets;
 }
 
-absl::StatusOr<std::vector<AdminTarget>> find_admins(const AdminOptions& options) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const AdminTarget first, find_admin(options));
-  std::vector<AdminTarget> targets = {first};
-  if (!options.url.empty()) return targets;
-  BOOKSTORE_ASSIGN_OR_RETURN(const platform::Endpoints endpoints,
-                             platform::running_endpoints(platform::StateDir(options.state)));
-  for (int instance = 2; instance <= endpoints.orchestrators; ++instance)
-    targets.push_back({{first.address.host, endpoints.http_port_of(instance)}, first.token_file});
-  return targets;
+// Chosen before anything is sent: an action whose answer was lost must not be sent to another.
+absl::StatusOr<AdminTarget> find_admin(const AdminOptions& options, const base::Clock& clock) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const std::vector<AdminTarget> targets, find_admins(options));
+  for (const AdminTarget& target : targets) {
+    if (targets.size() == 1 || answers(target.address, clock)) return target;
+  }
+  return targets.front();
 }
 
 AdminClient::AdminClient(const AdminTarget& target, crypto::Secret token, const base::Clock& clock)
@@ -80,6 +85,12 @@ absl::StatusOr<AdminReply> AdminClient::send(const std::string& method, const st
                                   std::to_string(response->status) + ")");
   return AdminReply{response->status, std::string(response->headers.get("ETag")),
                     std::move(*document)};
+}
+
+absl::StatusOr<AdminClient> connect(const AdminOptions& options) {
+  static const base::SystemClock clock;
+  BOOKSTORE_ASSIGN_OR_RETURN(const AdminTarget target, find_admin(options, clock));
+  return AdminClient::open(target, clock);
 }
 
 }  // namespace bookstore::cli

@@ -24,10 +24,11 @@ struct AdminOptions {
   std::string url;                   // http://HOST:PORT; empty: as `state` says
   std::filesystem::path token_file;  // empty: as `state` says
 };
-// One sentence when there is none.
-absl::StatusOr<AdminTarget> find_admin(const AdminOptions& options);
-// The same, with every further orchestrator of a platform that runs here.
+// Every orchestrator of a platform that runs here, or the one that is named. One sentence when
+// there is none.
 absl::StatusOr<std::vector<AdminTarget>> find_admins(const AdminOptions& options);
+// The first of them that answers, as any knows every order; where none does, the first.
+absl::StatusOr<AdminTarget> find_admin(const AdminOptions& options, const base::Clock& clock);
 
 // An answer of /admin; problems are answers, too.
 struct AdminReply {
@@ -59,5 +60,8 @@ class AdminClient {
   crypto::Secret token_;
   std::unique_ptr<http::Client> client_;
 };
+
+// To the one that find_admin() finds, by the system's clock.
+absl::StatusOr<AdminClient> connect(const AdminOptions& options);
 
 }  // namespace bookstore::cli

@@ -83,15 +83,18 @@ int breakers_set(const CtlOptions& options, const std::string& breaker, const st
                            http::percent_encode(breaker.substr(slash + 1)) + "/" + mode;
   json::Object said{{"by", options.by}};
   if (!reason.empty()) said["reason"] = reason;
-  auto clients = open_orchestrators(options);
-  if (!clients.ok()) return complain(clients.status());
-  for (AdminClient& client : *clients) {  // any one that answers tells all
-    const auto reply = client.post(path, said, "");
-    if (reply.ok() && reply->ok()) return show_breakers(options, client, breaker);
-    if (reply.ok()) return complain_about(reply->body, reply->status);
-    complain(reply.status());
-  }
-  return kCtlUnreachable;
+  auto client = connect(options.admin);  // any one tells all
+  if (!client.ok()) return complain(client.status());
+  const auto reply = client->post(path, said, "");
+  if (!reply.ok()) return complain(reply.status());
+  if (!reply->ok()) return complain_about(reply->body, reply->status);
+  const int shown = show_breakers(options, *client, breaker);
+  if (reply->status != 202) return shown;
+  return complain(
+      breaker +
+          ": stored, and not yet in force: no executor that leads has confirmed it. "
+          "Say it again to wait once more; './bookstore cluster why' says what they lack",
+      kCtlUnreachable);
 }
 
 }  // namespace bookstore::cli

@@ -175,7 +175,7 @@ void add_breakers(CLI::App& app, const CtlPtr& ctl) {
       "'execution' for accepted orders, 'browse' for readers, or 'background'. Opening\n"
       "verification/checkout, payment/checkout or one of the executor turns every new order away;\n"
       "under execution accepted orders wait. Your word holds for the whole shop, through restarts\n"
-      "too, until you release it.\n"
+      "too, until you release it. Exit code 3: it may not be in force yet; say it again.\n"
       "  bookstorectl breakers open payment/execution --reason 'the provider is being changed'");
 }
 

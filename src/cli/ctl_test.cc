@@ -193,5 +193,13 @@ TEST_F(CtlTest, BreakersSayWhyNobodyIsAskedAndHowThatEnds) {
   EXPECT_THAT(out_, ::testing::Not(HasSubstr("fraud")));
 }
 
+TEST_F(CtlTest, AScriptCanTellAHoldThatIsStoredFromOneThatIsInForce) {
+  get_.body = R"({"items":[]})";
+  post_.status = 202;
+  EXPECT_EQ(run({"breakers", "open", "payment/execution", "--reason", "new keys"}),
+            kCtlUnreachable);
+  EXPECT_THAT(err_, HasSubstr("stored, and not yet in force"));
+}
+
 }  // namespace
 }  // namespace bookstore::cli

@@ -21,11 +21,6 @@ const base::Clock& clock() {
   return clock;
 }
 
-absl::StatusOr<AdminClient> connect(const CtlOptions& options) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const AdminTarget target, find_admin(options.admin));
-  return AdminClient::open(target, clock());
-}
-
 std::string order_path(const std::string& id) {
   return "/orders/" + http::percent_encode(id);
 }
@@ -89,7 +84,7 @@ void print_page(const CtlOptions& options, const Page& page, std::string_view no
 
 int orders_list(const CtlOptions& options, const std::string& state, int limit,
                 const std::string& cursor) {
-  auto client = connect(options);
+  auto client = connect(options.admin);
   if (!client.ok()) return complain(client.status());
   const std::vector<std::string> states =
       state.empty() ? std::vector<std::string>{"needs_attention", "in_review"}
@@ -110,7 +105,7 @@ int orders_list(const CtlOptions& options, const std::string& state, int limit,
 }
 
 int orders_find(const CtlOptions& options, const std::string& about, int limit) {
-  auto client = connect(options);
+  auto client = connect(options.admin);
   if (!client.ok()) return complain(client.status());
   const auto reply =
       client->get("/orders?limit=" + std::to_string(limit) + "&q=" + http::percent_encode(about));
@@ -124,7 +119,7 @@ int orders_find(const CtlOptions& options, const std::string& about, int limit) 
 }
 
 int orders_show(const CtlOptions& options, const std::string& id) {
-  auto client = connect(options);
+  auto client = connect(options.admin);
   if (!client.ok()) return complain(client.status());
   const auto reply = client->get(order_path(id));
   if (!reply.ok()) return complain(reply.status());
@@ -135,7 +130,7 @@ int orders_show(const CtlOptions& options, const std::string& id) {
 
 // A public route: no token is needed for it.
 int orders_timeline(const CtlOptions& options, const std::string& id, const std::string& format) {
-  const auto target = find_admin(options.admin);
+  const auto target = find_admin(options.admin, clock());
   if (!target.ok()) return complain(target.status());
   http::Client client(target->address.host, target->address.port, clock());
   const auto read = [&](const std::string& wanted) {
@@ -168,7 +163,7 @@ int orders_timeline(const CtlOptions& options, const std::string& id, const std:
 
 int orders_act(const CtlOptions& options, const std::string& action, const std::string& id,
                const std::string& reason) {
-  auto client = connect(options);
+  auto client = connect(options.admin);
   if (!client.ok()) return complain(client.status());
   json::Object said{{"by", options.by}};
   if (!reason.empty()) said["reason"] = reason;
@@ -177,7 +172,7 @@ int orders_act(const CtlOptions& options, const std::string& action, const std::
 
 int orders_review(const CtlOptions& options, const std::string& id, bool approve,
                   const std::string& reason) {
-  auto client = connect(options);
+  auto client = connect(options.admin);
   if (!client.ok()) return complain(client.status());
   const auto order = client->get(order_path(id));
   if (!order.ok()) return complain(order.status());

@@ -35,7 +35,6 @@ constexpr auto kStateWords = std::to_array<Words>({
     {"peer_back", "reaches {peer} again, after {down_ms} ms"},
     {"breaker_opened", "spares {peer} for a while: {failures} of its last {calls} calls failed"},
     {"breaker_closed", "asks {peer} again, after {open_ms} ms and {refused} calls not made"},
-    {"breaker_set", "follows an operator's word: {peer}/{work} is {mode}"},
     {"database_lost", "cannot reach the database: {error}"},
     {"database_back", "reaches the database again, after {down_ms} ms"},
     {"pool_exhausted", "waits for one of its {connections} database connections"},

@@ -4,6 +4,7 @@
 #include "base/status.h"
 #include "cli/admin_client.h"
 #include "cli/commands.h"
+#include "cli/holds.h"
 #include "cli/order_story.h"
 #include "cli/order_text.h"
 #include "cli/orders_command.h"
@@ -58,7 +59,7 @@ void add_times(Known& known) {
 Known ask_platform(const std::filesystem::path& state, const std::string& order_id,
                    const base::Clock& clock) {
   Known known;
-  const auto target = find_admin({.state = state, .url = {}, .token_file = {}});
+  const auto target = find_admin({.state = state, .url = {}, .token_file = {}}, clock);
   if (!target.ok()) {
     known.refusal = base::str(target.status().message());
     return known;
@@ -98,9 +99,10 @@ std::vector<LogLine> read_lines(const std::filesystem::path& logs, const std::st
   return lines;
 }
 
-// Lines that name no order count while this one was on its way: from when it came, or the first
-// line that names it, until it had ended, or the last.
-void keep_its_time(std::vector<LogLine>& lines, const json::Value& order) {
+// While the order was on its way: from when it came, or the first line that names it, until it had
+// ended, or the last.
+std::pair<std::string, std::string> its_time(const std::vector<LogLine>& lines,
+                                             const json::Value& order) {
   std::string from = text_at(order, "/created_at");
   std::string until = text_at(order, "/updated_at");
   const std::string state = text_at(order, "/status");
@@ -112,13 +114,28 @@ void keep_its_time(std::vector<LogLine>& lines, const json::Value& order) {
     if (from.empty() || line.time < from) from = line.time;
     if (until < line.time) until = line.time;
   }
+  return {from, until};
+}
+
+// What happened while the order was on its way.
+struct Meanwhile {
+  std::vector<LogLine> lines;
+  std::vector<Hold> holds;  // also those that began before it came
+};
+
+Meanwhile meanwhile_of(const json::Value& order, std::vector<LogLine> lines) {
+  const auto time = its_time(lines, order);
+  std::vector<Hold> holds = holds_in(lines);
+  lines = without_echoes(std::move(lines), holds);
+  std::erase_if(holds, [&](const Hold& hold) { return !hold.overlaps(time.first, time.second); });
   std::erase_if(lines, [&](const LogLine& line) {
-    return line.field("order_id").empty() && (line.time < from || line.time > until);
+    return line.field("order_id").empty() && (line.time < time.first || line.time > time.second);
   });
+  return {std::move(lines), std::move(holds)};
 }
 
 // What a tired person reads first, and often alone.
-std::vector<std::string> summary_of(const Known& known, const std::vector<LogLine>& lines) {
+std::vector<std::string> summary_of(const Known& known, const Meanwhile& meanwhile) {
   std::vector<std::string> sentences;
   if (!known.refusal.empty()) {
     sentences.push_back("Only the logs can tell: " + known.refusal + ".");
@@ -127,7 +144,9 @@ std::vector<std::string> summary_of(const Known& known, const std::vector<LogLin
   } else if (known.order.is_object()) {
     sentences = order_sentences(known.order);
   }
-  for (const std::string& away : who_was_away(lines))
+  for (const Hold& hold : meanwhile.holds)
+    sentences.push_back("Switched off by a person meanwhile: " + to_text(hold) + " (UTC).");
+  for (const std::string& away : who_was_away(meanwhile.lines))
     sentences.push_back("Did not answer meanwhile: " + away + " (UTC).");
   return sentences;
 }
@@ -196,9 +215,9 @@ int logs_why(const std::filesystem::path& state, const std::string& order_id, bo
                    ", and the platform cannot tell: " + known.refusal);
     return kCtlUnreachable;
   }
-  keep_its_time(lines, known.order);
-  const std::vector<std::string> summary = summary_of(known, lines);
-  const std::vector<StoryLine> story = tell_story(known.events, std::move(lines));
+  const Meanwhile meanwhile = meanwhile_of(known.order, std::move(lines));
+  const std::vector<std::string> summary = summary_of(known, meanwhile);
+  const std::vector<StoryLine> story = tell_story(known.events, meanwhile.lines);
   as_json ? print_story_json(order_id, known, summary, story) : print_story(summary, story);
   return kCtlDone;
 }

@@ -26,8 +26,8 @@ using Mode = PolicyInForce::Mode;
 
 constexpr std::chrono::milliseconds kAskLeaderAgain{50};
 
-void show_policy(http::Exchange& exchange, const PolicyInForce& policies) {
-  http::Response response = http::json_response(200, policy_json(policies));
+void show_policy(http::Exchange& exchange, int status, const PolicyInForce& policies) {
+  http::Response response = http::json_response(status, policy_json(policies));
   response.headers.set("Cache-Control", "no-store");
   exchange.respond(std::move(response));
 }
@@ -59,13 +59,14 @@ bool leader_follows(const Shop& shop, const FailurePolicy::Target& target, Mode 
 }
 
 // Who holds payments back goes on to change the provider: he should not hear 200 before they stand.
-// Where nobody leads until the deadline, whoever does next finds the word in the database.
-void wait_for_leader(const Shop& shop, const FailurePolicy::Target& target, Mode mode,
+// False: no leader has followed by the deadline; whoever leads next finds the word in the database.
+bool wait_for_leader(const Shop& shop, const FailurePolicy::Target& target, Mode mode,
                      base::Deadline deadline) {
   for (; !deadline.passed(shop.clock); std::this_thread::sleep_for(kAskLeaderAgain)) {
     shop.executor.status({.deadline = deadline});
-    if (leader_follows(shop, target, mode)) return;
+    if (leader_follows(shop, target, mode)) return true;
   }
+  return false;
 }
 
 void store_word(const Shop& shop, http::Exchange& exchange, const FailurePolicy::Target& target,
@@ -84,9 +85,9 @@ void store_word(const Shop& shop, http::Exchange& exchange, const FailurePolicy:
     return refuse(
         exchange, "database_unavailable",
         "It may not have been stored: say it again. The failure policy's file needs no database.");
-  if (target.second == Work::kExecution)
-    wait_for_leader(shop, target, word.mode, shop.within(Shop::kOperatorMs));
-  show_policy(exchange, *shop.policies);
+  const bool in_force = target.second != Work::kExecution ||
+                        wait_for_leader(shop, target, word.mode, shop.within(Shop::kOperatorMs));
+  show_policy(exchange, in_force ? 200 : 202, *shop.policies);
 }
 
 void set_breaker(const Shop& shop, const ExchangePtr& exchange) {
@@ -120,7 +121,7 @@ json::Object policy_json(const PolicyInForce& policies) {
 void add_policy_routes(http::Router& router, const Shop& shop) {
   if (shop.admin_token == nullptr) return;
   router.add("GET", "/admin/v1/policy", for_operators(shop, [&shop](const ExchangePtr& exchange) {
-               show_policy(*exchange, *shop.policies);
+               show_policy(*exchange, 200, *shop.policies);
              }));
   router.add(
       "POST", "/admin/v1/breakers/{target}/{work}/{mode}",

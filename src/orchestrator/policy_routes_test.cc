@@ -59,6 +59,14 @@ TEST_F(PolicyRoutesTest, AnOperatorForcesABreakerForTheWholeShopAndReleasesIt) {
   EXPECT_EQ(mode_in_a_process_that_starts_now(), PolicyInForce::Mode::kAutomatic);
 }
 
+// The executor of these tests never reports a breaker, as a leader that has lost the database.
+TEST_F(PolicyRoutesTest, AHoldThatNoLeaderHasConfirmedIsStoredAndNotCalledDone) {
+  EXPECT_EQ(ask("POST", "breakers/payment/execution/forced_open").status, 202);
+  EXPECT_EQ(policies_.forced().size(), 1u);
+  EXPECT_EQ(ask("POST", "breakers/payment/execution/automatic").status, 202);
+  EXPECT_TRUE(policies_.forced().empty());
+}
+
 TEST_F(PolicyRoutesTest, WhatIsNoBreakerIsNotFound) {
   for (const char* path : {"breakers/frod/checkout/forced_open", "breakers/fraud/browse/observing",
                            "breakers/fraud/checkout/ajar", "breakers/fraud/execution/observing"})

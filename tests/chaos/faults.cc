@@ -137,9 +137,8 @@ absl::StatusOr<Faults::Struck> Faults::kill(const std::string& who) {
 // --- The network ---------------------------------------------------------------------------------
 
 absl::Status Faults::play(const std::string& does, const std::string& process, json::Object more) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const cli::AdminTarget target,
-                             cli::find_admin({.state = platform_.state().path()}));
-  BOOKSTORE_ASSIGN_OR_RETURN(cli::AdminClient admin, cli::AdminClient::open(target, clock_));
+  BOOKSTORE_ASSIGN_OR_RETURN(cli::AdminClient admin,
+                             cli::connect({.state = platform_.state().path()}));
   more["does"] = does;
   more["process"] = process;
   BOOKSTORE_ASSIGN_OR_RETURN(const cli::AdminReply reply, admin.post("/play", more, ""));

@@ -6,13 +6,15 @@ export class Refused extends Error {
 
 const ANSWER_MS = 15_000;
 
-export async function ask<T>(path: string, { headers, ...rest }: RequestInit = {}, withinMs = ANSWER_MS): Promise<T> {
+export async function answerTo<T>(path: string, { headers, ...rest }: RequestInit = {}, withinMs = ANSWER_MS): Promise<{ status: number; body: T }> {
   const answer = await fetch(path, { ...rest, headers: { 'Bookstore-Console': '1', ...headers }, signal: AbortSignal.timeout(withinMs) });
   const body = answer.status === 204 ? null : await answer.json().catch(() => null);
-  if (answer.ok) return body as T;
+  if (answer.ok) return { status: answer.status, body };
   if (answer.status === 401) signedOut();
   throw new Refused(answer.status, body?.code ?? 'no_answer', body?.errors?.[0]?.detail || body?.detail || body?.title || `The server answered ${answer.status}.`);
 }
+
+export const ask = async <T>(path: string, request?: RequestInit, withinMs?: number) => (await answerTo<T>(path, request, withinMs)).body;
 
 export const said = (error: unknown) => (error instanceof Refused ? error.message : 'No answer. Look again before you press once more.');
 

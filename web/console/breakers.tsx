@@ -1,6 +1,6 @@
 // Which service is not asked, why, since when, and what do orders do meanwhile?
 import { useEffect, useState, type FormEvent } from 'react';
-import { ask, said } from './api';
+import { answerTo, ask, said } from './api';
 import { useHeard } from './feed';
 import { count, duration, plural, time } from './format';
 import { Sign } from './parts';
@@ -92,10 +92,10 @@ function Force({ breaker: { target, work, name, address, state, by_operator }, r
     const mode = (event.nativeEvent as SubmitEvent).submitter?.getAttribute('value');
     const reason = new FormData(event.currentTarget).get('reason')?.toString().trim();
     try {
-      await ask(`/admin/v1/breakers/${target}/${work}/${mode}`, {
+      const answer = await answerTo(`/admin/v1/breakers/${target}/${work}/${mode}`, {
         method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify({ by: 'operator', reason }),
       });
-      setStatus('Done.');
+      setStatus(answer.status === 202 ? 'Stored, and not yet in force: no executor that leads has confirmed it.' : 'Done.');
     } catch (error) {
       setStatus(`Not done: ${said(error)}`);
     }

@@ -23,7 +23,7 @@ endfunction()
 # What mostly waits, or runs once when somebody types a command, is not worth a quarter of the compiler's
 # time. Small functions are inlined all the same: without that an order costs a twentieth more.
 function(bookstore_quick_to_build target)
-  if(BOOKSTORE_UNITY)
+  if(BOOKSTORE_UNITY AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     target_compile_options(${target} PRIVATE -O1 -finline-small-functions -findirect-inlining)
   endif()
 endfunction()

@@ -11,12 +11,12 @@ namespace {
 constexpr base::DurationMs kRequestMs = 10'000;  // longer than the platform itself gives an action
 constexpr base::DurationMs kProbeMs = 1'000;
 
-bool answers(const platform::Address& address, const base::Clock& clock) {
-  http::Client client(address.host, address.port, clock);
+}  // namespace
+
+bool answers(const AdminTarget& target, const base::Clock& clock) {
+  http::Client client(target.address.host, target.address.port, clock);
   return client.request("GET", "/healthz", {}, "", base::Deadline::after(clock, kProbeMs)).ok();
 }
-
-}  // namespace
 
 absl::StatusOr<std::vector<AdminTarget>> find_admins(const AdminOptions& options) {
   if (!options.url.empty()) {
@@ -43,7 +43,7 @@ absl::StatusOr<std::vector<AdminTarget>> find_admins(const AdminOptions& options
 absl::StatusOr<AdminTarget> find_admin(const AdminOptions& options, const base::Clock& clock) {
   BOOKSTORE_ASSIGN_OR_RETURN(const std::vector<AdminTarget> targets, find_admins(options));
   for (const AdminTarget& target : targets) {
-    if (targets.size() == 1 || answers(target.address, clock)) return target;
+    if (targets.size() == 1 || answers(target, clock)) return target;
   }
   return targets.front();
 }

@@ -27,6 +27,8 @@ struct AdminOptions {
 // Every orchestrator of a platform that runs here, or the one that is named. One sentence when
 // there is none.
 absl::StatusOr<std::vector<AdminTarget>> find_admins(const AdminOptions& options);
+// Within a second, where a request to one that hangs takes ten.
+bool answers(const AdminTarget& target, const base::Clock& clock);
 // The first of them that answers, as any knows every order; where none does, the first.
 absl::StatusOr<AdminTarget> find_admin(const AdminOptions& options, const base::Clock& clock);
 

@@ -8,6 +8,7 @@
 namespace bookstore::cli {
 namespace {
 
+constexpr base::DurationMs kConnectMs = 5'000;
 constexpr base::DurationMs kLookMs = 60'000;
 constexpr int kSomethingIsWrong = 2;
 
@@ -22,7 +23,10 @@ absl::StatusOr<AuditReport> look(const AuditOptions& options) {
   BOOKSTORE_ASSIGN_OR_RETURN(const std::string url, database_of(options));
   const base::SystemClock clock;
   postgres::Pool pool({.conninfo = url, .connections_max = 1}, clock);
-  if (options.wait_s > 0) {
+  // A large shop's audit may take a minute; a database that hangs must not.
+  if (options.wait_s == 0) {
+    BOOKSTORE_RETURN_IF_ERROR(pool.acquire(base::Deadline::after(clock, kConnectMs)).status());
+  } else {
     BOOKSTORE_RETURN_IF_ERROR(
         wait_for_rest(pool, base::Deadline::after(clock, options.wait_s * 1'000)));
   }

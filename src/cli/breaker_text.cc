@@ -39,6 +39,14 @@ std::string last_trip(const json::Value& breaker) {
   return trip;
 }
 
+// Who holds payments back must not believe that no card can be charged any more.
+std::string asked_before(const json::Value& breaker) {
+  if (text_at(breaker, "/work") != "execution") return "";
+  const std::string calls = count_at(breaker, "under_way");
+  return calls.empty() || calls == "0" ? ""
+                                       : "; calls from before that are still under way: " + calls;
+}
+
 }  // namespace
 
 std::string breaker_name(const json::Value& breaker) {
@@ -67,6 +75,7 @@ std::string breaker_remark(const json::Value& breaker) {
         text_at(breaker, "/said/by"), " said so (", text_at(breaker, "/said/reason"), ")"));
     return absl::StrCat(
         name, ": ", who, mode == state ? "" : ", and no executor that leads has confirmed it yet",
+        mode == "forced_open" ? asked_before(breaker) : "",
         "; it holds, through restarts too, until './bookstore breakers release ", name, "'");
   }
   if (state == "closed") {

@@ -1,27 +1,82 @@
 #include "cli/breakers_command.h"
 
 #include <algorithm>
+#include <chrono>
 #include <cstdio>
 #include <set>
+#include <span>
+#include <thread>
 
 #include "base/status.h"
 #include "cli/breaker_text.h"
 #include "cli/complaint.h"
+#include "cli/shop.h"
 #include "http/message.h"
 #include "terminal/console.h"
 
 namespace bookstore::cli {
 namespace {
 
-absl::StatusOr<std::vector<AdminClient>> open_orchestrators(const CtlOptions& options) {
-  static const base::SystemClock clock;
+constexpr base::DurationMs kFollowMs = 2'000;  // each reads the operators' words twice a second
+constexpr std::chrono::milliseconds kAskAgain{50};
+
+struct Orchestrators {
+  std::vector<AdminClient> answering;
+  bool all = true;
+};
+
+// Complains of each that does not answer.
+absl::StatusOr<Orchestrators> open_orchestrators(const CtlOptions& options,
+                                                 const base::Clock& clock) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto targets, find_admins(options.admin));
-  std::vector<AdminClient> clients;
+  Orchestrators found;
   for (const AdminTarget& target : targets) {
     BOOKSTORE_ASSIGN_OR_RETURN(AdminClient client, AdminClient::open(target, clock));
-    clients.push_back(std::move(client));
+    if (targets.size() == 1 || answers(target, clock)) {
+      found.answering.push_back(std::move(client));
+    } else {
+      found.all = false;
+      complain("orchestrator " + client.where() + " does not answer", kCtlUnreachable);
+    }
   }
-  return clients;
+  return found;
+}
+
+// `policy` is an answer of /admin/v1/policy.
+std::string word_about(const std::string& breaker, const json::Value& policy) {
+  for (const json::Value& forced : policy.at("forced").as_array()) {
+    if (breaker_name(forced) == breaker) return text_at(forced, "/mode");
+  }
+  return "automatic";
+}
+
+bool comes_to_follow(AdminClient& client, const std::string& breaker, const std::string& mode,
+                     const base::Clock& clock) {
+  const auto deadline = base::Deadline::after(clock, kFollowMs);
+  for (; !deadline.passed(clock); std::this_thread::sleep_for(kAskAgain)) {
+    const auto reply = client.get("/policy");
+    if (reply.ok() && reply->ok() && word_about(breaker, reply->body) == mode) return true;
+  }
+  return false;
+}
+
+// A script goes on when it hears 0, so that is said only when things are as they were asked for.
+int judge_word(const std::string& breaker, const std::string& mode, const AdminReply& reply) {
+  if (reply.status == 202) {
+    return complain(breaker +
+                        ": stored, and not yet in force: the leading executor has not confirmed "
+                        "it, or calls from before may still be carried out. "
+                        "Say it again to wait once more; './bookstore cluster why' says who is "
+                        "missing or hangs",
+                    kCtlUnreachable);
+  }
+  const std::string by_file =
+      text_at(reply.body, ("/policy/calls/" + breaker + "/breaker/mode").c_str());
+  if (mode != "automatic" || by_file.empty() || by_file == mode) return kCtlDone;
+  return complain(breaker + " is still " + by_file +
+                      ", by its `mode` in the failure policy's file; "
+                      "'./bookstore status' names the file",
+                  kCtlRefused);
 }
 
 void print_breakers(const json::Array& breakers) {
@@ -60,11 +115,12 @@ int show_breakers(const CtlOptions& options, AdminClient& client, const std::str
 }  // namespace
 
 int breakers_list(const CtlOptions& options) {
-  auto clients = open_orchestrators(options);
-  if (!clients.ok()) return complain(clients.status());
-  int exit_code = kCtlDone;
-  for (AdminClient& client : *clients) {
-    if (clients->size() > 1 && !options.as_json)
+  const base::SystemClock clock;
+  auto found = open_orchestrators(options, clock);
+  if (!found.ok()) return complain(found.status());
+  int exit_code = found->all ? kCtlDone : kCtlUnreachable;
+  for (AdminClient& client : found->answering) {
+    if ((found->answering.size() > 1 || !found->all) && !options.as_json)
       std::printf("orchestrator %s\n", client.where().c_str());
     exit_code = std::max(exit_code, show_breakers(options, client, ""));
   }
@@ -83,18 +139,22 @@ int breakers_set(const CtlOptions& options, const std::string& breaker, const st
                            http::percent_encode(breaker.substr(slash + 1)) + "/" + mode;
   json::Object said{{"by", options.by}};
   if (!reason.empty()) said["reason"] = reason;
-  auto client = connect(options.admin);  // any one tells all
-  if (!client.ok()) return complain(client.status());
-  const auto reply = client->post(path, said, "");
+  const base::SystemClock clock;
+  auto found = open_orchestrators(options, clock);
+  if (!found.ok()) return complain(found.status());
+  if (found->answering.empty()) return kCtlUnreachable;
+  AdminClient& first = found->answering.front();  // any one tells all
+  const auto reply = first.post(path, said, "");
   if (!reply.ok()) return complain(reply.status());
   if (!reply->ok()) return complain_about(reply->body, reply->status);
-  const int shown = show_breakers(options, *client, breaker);
-  if (reply->status != 202) return shown;
-  return complain(
-      breaker +
-          ": stored, and not yet in force: no executor that leads has confirmed it. "
-          "Say it again to wait once more; './bookstore cluster why' says what they lack",
-      kCtlUnreachable);
+  for (AdminClient& other : std::span(found->answering).subspan(1)) {
+    if (!comes_to_follow(other, breaker, mode, clock))
+      return complain(
+          breaker + ": stored, and orchestrator " + other.where() + " does not follow yet",
+          kCtlUnreachable);
+  }
+  const int shown = show_breakers(options, first, breaker);
+  return std::max(shown, judge_word(breaker, mode, *reply));
 }
 
 }  // namespace bookstore::cli

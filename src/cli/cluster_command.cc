@@ -18,6 +18,7 @@
 #include "platform/certificates.h"
 #include "platform/endpoints.h"
 #include "platform/executor_group.h"
+#include "rpc/health.h"
 #include "rpc/transport.h"
 #include "terminal/console.h"
 
@@ -51,6 +52,11 @@ absl::Status choose_transport(const ClusterOptions& options) {
         "--certificates DIR ('./bookstore certificates' makes them), or say --plaintext");
   }
   return absl::OkStatus();
+}
+
+bool inventory_answers(const platform::Endpoints& endpoints, const base::Clock& clock) {
+  rpc::HealthCheck check("inventory", endpoints.grpc_address("inventory"), clock);
+  return check.ask(base::Deadline::after(clock, kGroupLookMs)).ok();
 }
 
 // The members that were named, and those that they name.
@@ -92,6 +98,10 @@ class Group {
     // First: a database that is away is also why inventory and payment do not answer.
     const std::vector<std::string> sentences = turned_away(*platform_, clock_);
     report.why.insert(report.why.begin(), sentences.begin(), sentences.end());
+    // No orchestrator asks it, and the leader misses it only once there is an order.
+    if (report.why.empty() && !inventory_answers(*platform_, clock_))
+      report.why.push_back("inventory does not answer, so the next order will wait; " +
+                           std::string(kIfItHangs));
     return report;
   }
   // One process alone, whether it belongs to the group or not.
@@ -159,8 +169,10 @@ void print_group(const GroupReport& report) {
                  "address", "version", "reads"},
                 rows);
   if (!report.name.empty()) console.line(absl::StrCat("group: ", report.name));
-  console.line(absl::StrCat("orders: ", report.waiting, " waiting, ", report.executing,
-                            " executing, ", report.parked, " need attention"));
+  console.line(report.leader == 0
+                   ? "orders: not known while nobody leads; accepted ones are kept"
+                   : absl::StrCat("orders: ", report.waiting, " waiting, ", report.executing,
+                                  " executing, ", report.parked, " need attention"));
   if (report.format != 0) console.line(format_line(report));
   for (const std::string& sentence : report.why) console.line(sentence);
 }

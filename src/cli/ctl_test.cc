@@ -201,5 +201,19 @@ TEST_F(CtlTest, AScriptCanTellAHoldThatIsStoredFromOneThatIsInForce) {
   EXPECT_THAT(err_, HasSubstr("stored, and not yet in force"));
 }
 
+TEST_F(CtlTest, AReleaseThatTheFileOverrulesIsNotDone) {
+  get_.body = R"({"items":[]})";
+  post_.body =
+      R"({"policy":{"calls":{"payment":{"execution":{"breaker":{"mode":"forced_open"}}}}}})";
+  EXPECT_EQ(run({"breakers", "release", "payment/execution"}), kCtlRefused);
+  EXPECT_THAT(err_, HasSubstr("is still forced_open"));
+}
+
+TEST_F(CtlTest, AnAbortThatHasYetToBeCarriedOutSaysSo) {
+  post_.body = R"({"id":"ord_1","status":"executing"})";
+  EXPECT_EQ(run({"orders", "abort", kId, "--reason", "a wrong address"}), kCtlDone);
+  EXPECT_THAT(out_, HasSubstr("the abort is decided"));
+}
+
 }  // namespace
 }  // namespace bookstore::cli

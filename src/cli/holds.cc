@@ -3,13 +3,6 @@
 #include <algorithm>
 
 namespace bookstore::cli {
-namespace {
-
-std::string time_of_day(const std::string& time) {
-  return time.substr(std::string_view("2026-12-20T").size(), std::string_view("06:36:02").size());
-}
-
-}  // namespace
 
 std::vector<Hold> holds_in(std::vector<LogLine> lines) {
   std::erase_if(lines, [](const LogLine& line) { return line.event != "breaker_set"; });
@@ -31,7 +24,7 @@ std::vector<Hold> holds_in(std::vector<LogLine> lines) {
 
 std::vector<LogLine> without_echoes(std::vector<LogLine> lines, const std::vector<Hold>& holds) {
   std::erase_if(lines, [&](const LogLine& line) {
-    if (line.event == "breaker_set") return true;
+    if (line.event == "breaker_set" || line.field("action") == "breaker") return true;
     return line.event == "participant_paused" && std::ranges::any_of(holds, [&](const Hold& hold) {
              return hold.peer == line.field("participant") && hold.work == "execution" &&
                     hold.overlaps(line.time, line.time);

@@ -35,7 +35,9 @@ TEST(Holds, WhatEveryProcessTellsIsOneHold) {
 }
 
 TEST(Holds, WhoWasNotAskedIsNotSaidToHaveBeenSilent) {
-  const std::vector lines = {warning_at(1, "executor", kHeld), warning_at(2, "executor", kPaused)};
+  const std::vector lines = {
+      warning_at(1, "orchestrator", "operator_action action=breaker peer=payment"),
+      warning_at(1, "executor", kHeld), warning_at(2, "executor", kPaused)};
   EXPECT_THAT(who_was_away(without_echoes(lines, holds_in(lines))), IsEmpty());
 }
 

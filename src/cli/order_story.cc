@@ -124,7 +124,31 @@ class Story {
   int times_ = 0;
 };
 
+struct Absence {
+  std::string from, until;
+  bool over = false;  // by its last line
+};
+
+// Empty: the line is about nobody's.
+std::string whose_absence(const LogLine& line) {
+  const bool note = line.event == kSupervisorNote;
+  if (line.event == "database_lost" || line.event == "database_back" ||
+      (note && line.service == "postgres"))
+    return "the database";
+  return note ? line.service : line.field("peer") + line.field("participant");
+}
+
+std::string to_text(const Absence& absence) {
+  const std::string from = time_of_day(absence.from), until = time_of_day(absence.until);
+  if (from == until) return "at " + from;
+  return "from " + from + (absence.over ? " to " : " to at least ") + until;
+}
+
 }  // namespace
+
+std::string time_of_day(const std::string& time) {
+  return time.substr(std::string_view("2026-12-20T").size(), std::string_view("06:36:02").size());
+}
 
 std::string LogLine::field(const std::string& name) const {
   const auto found = fields.find(name);
@@ -188,24 +212,21 @@ std::vector<StoryLine> tell_story(const std::vector<ClockEvent>& events,
 
 std::vector<std::string> who_was_away(std::vector<LogLine> lines) {
   sort_by_time(lines);
-  std::map<std::string, std::pair<std::string, std::string>> away;  // from when, until when
-  std::map<std::string, bool> back;                                 // by the last line
+  std::map<std::string, std::vector<Absence>> away;
   for (const LogLine& line : lines) {
-    std::string who = line.field("peer") + line.field("participant");
-    if (line.event == kSupervisorNote) who = line.service;
-    if (line.event == "database_lost" || line.event == "database_back") who = "the database";
+    const std::string who = whose_absence(line);
     if (who.empty() || (!line.warning() && !away.contains(who))) continue;
-    auto& [from, until] = away.try_emplace(who, line.time, line.time).first->second;
-    from = std::min(from, line.time);
-    until = std::max(until, line.time);
-    back[who] = !line.warning();
+    std::vector<Absence>& absences = away[who];
+    if (absences.empty() || (line.warning() && absences.back().over))
+      absences.push_back({.from = line.time});
+    absences.back().until = line.time;
+    absences.back().over = !line.warning();
   }
   std::vector<std::string> sentences;
-  for (const auto& [who, times] : away) {
-    const std::string from = times.first.substr(11, 8);
-    const std::string until = times.second.substr(11, 8);
-    const char* const to = back[who] ? " to " : " to at least ";
-    sentences.push_back(who + (from == until ? ", at " + from : ", from " + from + to + until));
+  for (const auto& [who, absences] : away) {
+    std::string sentence = who;
+    for (const Absence& absence : absences) sentence += ", " + to_text(absence);
+    sentences.push_back(std::move(sentence));
   }
   return sentences;
 }

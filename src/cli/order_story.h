@@ -47,7 +47,11 @@ struct StoryLine {
 std::vector<StoryLine> tell_story(const std::vector<ClockEvent>& events,
                                   std::vector<LogLine> lines);
 
-// Who did not answer meanwhile: "inventory, from 06:36:02 to 06:36:07".
+// "06:36:02" of the time of a line.
+std::string time_of_day(const std::string& time);
+
+// Who did not answer meanwhile, with each time that it was away: "inventory, from 06:36:02 to
+// 06:36:07".
 std::vector<std::string> who_was_away(std::vector<LogLine> lines);
 
 }  // namespace bookstore::cli

@@ -168,5 +168,13 @@ TEST(OrderStory, WhoIsNotKnownToBeBackMayStillBeAway) {
               ElementsAre("inventory, from 03:00:01 to at least 03:00:06"));
 }
 
+TEST(OrderStory, TwoOutagesAreNotOneLongOne) {
+  const char* const lost = "level=warning event=database_lost";
+  const char* const back = "level=info event=database_back";
+  EXPECT_THAT(who_was_away({at_second(1, "payment", lost), at_second(2, "payment", back),
+                            at_second(7, "payment", lost), at_second(8, "payment", back)}),
+              ElementsAre("the database, from 03:00:01 to 03:00:02, from 03:00:07 to 03:00:08"));
+}
+
 }  // namespace
 }  // namespace bookstore::cli

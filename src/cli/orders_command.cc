@@ -36,8 +36,16 @@ void print_order(const CtlOptions& options, const json::Value& order) {
   console.table(order_lines_header(), order_lines(order));
 }
 
+std::string what_follows(const std::string& action, const std::string& state) {
+  if (state == "submitting") return "; its submission goes on by itself";
+  if (action == "abort" && (state == "accepted" || state == "executing"))
+    return "; the abort is decided, and ends it once inventory and payment have been told";
+  return "";
+}
+
 // What became of an action: the order as it is now, in a sentence.
-int print_done(const CtlOptions& options, const absl::StatusOr<AdminReply>& reply) {
+int print_done(const CtlOptions& options, const std::string& action,
+               const absl::StatusOr<AdminReply>& reply) {
   if (!reply.ok()) return complain(reply.status());
   if (!reply->ok()) return complain_about(reply->body, reply->status);
   if (options.as_json) {
@@ -45,7 +53,7 @@ int print_done(const CtlOptions& options, const absl::StatusOr<AdminReply>& repl
   } else {
     const std::string state = text_at(reply->body, "/status");
     std::printf("%s is %s%s\n", text_at(reply->body, "/id").c_str(), state.c_str(),
-                state == "submitting" ? "; its submission goes on by itself" : "");
+                what_follows(action, state).c_str());
   }
   return kCtlDone;
 }
@@ -167,7 +175,7 @@ int orders_act(const CtlOptions& options, const std::string& action, const std::
   if (!client.ok()) return complain(client.status());
   json::Object said{{"by", options.by}};
   if (!reason.empty()) said["reason"] = reason;
-  return print_done(options, client->post(order_path(id) + "/" + action, said, ""));
+  return print_done(options, action, client->post(order_path(id) + "/" + action, said, ""));
 }
 
 int orders_review(const CtlOptions& options, const std::string& id, bool approve,
@@ -179,8 +187,9 @@ int orders_review(const CtlOptions& options, const std::string& id, bool approve
   if (!order->ok()) return complain_about(order->body, order->status);
   json::Object said{{"by", options.by}};
   if (!reason.empty()) said["reason"] = reason;
-  return print_done(options, client->post(order_path(id) + (approve ? "/approve" : "/decline"),
-                                          said, order->etag));
+  const std::string action = approve ? "approve" : "decline";
+  return print_done(options, action,
+                    client->post(order_path(id) + "/" + action, said, order->etag));
 }
 
 }  // namespace bookstore::cli

@@ -73,7 +73,7 @@ constexpr auto kClockWords = std::to_array<Words>({
     {"payment refused", "was refused the money by the bank"},
     {"payment committed", "had the bank transfer the money"},
     {"payment capture_refused", "was refused the transfer by the bank"},
-    {"payment aborted", "gave up the bank's promise of money"},
+    {"payment aborted", "gave the payment up: no money stays set aside"},
     {"preparing", ""},
     {"committing", ""},
     {"aborting", ""},

@@ -31,6 +31,8 @@ std::vector<std::string> turned_away(const std::string& orchestrator, const json
     const bool sells = denies(check, "required") || text_at(check, "/code") == postgres::kOneServer;
     sentences.push_back(absl::StrCat(orchestrator, sells ? " is degraded: " : " takes no orders: ",
                                      text_at(check, "/name"), ": ", reason));
+    if (text_at(check, "/code") == "no_answer")
+      absl::StrAppend(&sentences.back(), "; ", kIfItHangs);
   }
   return sentences;
 }
@@ -44,7 +46,9 @@ std::vector<std::string> turned_away(const platform::Endpoints& endpoints,
     const auto answer =
         client.request("GET", "/readyz", {}, "", base::Deadline::after(clock, kReadyzMs));
     if (!answer.ok()) {
-      sentences.push_back(who + " does not answer");
+      const bool hangs = absl::IsDeadlineExceeded(answer.status());
+      sentences.push_back(
+          absl::StrCat(who, " does not answer", hangs ? "; " : "", hangs ? kIfItHangs : ""));
       continue;
     }
     const auto readyz = json::parse(answer->body);

@@ -9,6 +9,10 @@
 
 namespace bookstore::cli {
 
+inline constexpr char kIfItHangs[] =
+    "one that hangs is not started again: './bookstore status' has its pid, and after kill -9 it "
+    "comes back";
+
 // Why the orchestrators of a platform turn orders away now, or what they take them without, one
 // sentence for each reason, by what their /readyz says. Empty: they lack nothing. The executors may
 // be as well as can be meanwhile.

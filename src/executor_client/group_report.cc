@@ -102,7 +102,8 @@ void explain(GroupReport& report, size_t voters, size_t answering,
                            "wait. Bring the silent ones back"));
   }
   for (const Row& row : report.members) {
-    const std::string who = absl::StrCat("member ", row.id, " (", row.address, ")");
+    const std::string who = row.id == 0 ? "the member at " + row.address
+                                        : absl::StrCat("member ", row.id, " (", row.address, ")");
     if (row.role == "silent") {
       report.why.push_back(absl::StrCat(who, " does not answer: ", row.problem));
     } else if (row.reads != 0 && row.reads < report.format) {
@@ -183,14 +184,15 @@ json::Object to_json(const GroupReport& report) {
   }
   json::Array why;
   for (const std::string& sentence : report.why) why.emplace_back(sentence);
+  const json::Object orders{{"waiting", report.waiting},
+                            {"executing", report.executing},
+                            {"needs_attention", report.parked}};
   return {{"group", report.name},
           {"leader", report.leader == 0 ? json::Value(nullptr) : json::Value(report.leader)},
           {"term", report.term},
           {"quorum", report.quorum},
           {"format", report.format},
-          {"orders", json::Object{{"waiting", report.waiting},
-                                  {"executing", report.executing},
-                                  {"needs_attention", report.parked}}},
+          {"orders", report.leader == 0 ? json::Value(nullptr) : json::Value(orders)},
           {"members", std::move(members)},
           {"why", std::move(why)}};
 }

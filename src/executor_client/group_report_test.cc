@@ -45,5 +45,11 @@ TEST(GroupReport, WhatAPersonSwitchedOffIsNotCalledSilentNorIsItAfterItsRelease)
               ElementsAre(StartsWith("payment was not asked")));
 }
 
+TEST(GroupReport, WhatNobodySaysIsNotZero) {
+  const GroupReport report = report_group({{"a:1", absl::DeadlineExceededError("too late")}});
+  EXPECT_TRUE(to_json(report).at("orders").is_null());
+  EXPECT_THAT(report.why, ::testing::Contains(StartsWith("the member at a:1 does not answer")));
+}
+
 }  // namespace
 }  // namespace bookstore::executor_client

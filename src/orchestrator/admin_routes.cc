@@ -140,7 +140,9 @@ void review(const Shop& shop, const ExchangePtr& exchange, const base::OrderId& 
 
 void answer_executor(const Shop& shop, const ExchangePtr& exchange, const base::OrderId& order_id,
                      const absl::StatusOr<AdminResult>& result) {
-  if (absl::IsUnavailable(result.status())) return refuse(*exchange, "no_leader");
+  if (absl::IsUnavailable(result.status()))
+    return refuse(*exchange, "no_leader",
+                  "Nor can they be changed: no executor leads. Say it again when one does.");
   if (!result.ok()) return refuse(*exchange, "outcome_unknown", "Look at the order again.");
   switch (result->kind) {
     case AdminResult::Kind::kDone:

@@ -84,6 +84,7 @@ json::Object breaker_json(const rpc::BreakerReport& breaker, base::WallMs since_
           {"failures", now.failures},
           {"slow", now.slow},
           {"refused", now.refused},
+          {"under_way", breaker.under_way},
           {"trial_in_ms", now.state == CircuitBreaker::State::kOpen ? json::Value(now.trial_in_ms)
                                                                     : json::Value(nullptr)},
           {"changes", std::move(changes)}};

@@ -13,6 +13,7 @@
 #include "orchestrator/operator_said.h"
 #include "orchestrator/problems.h"
 #include "resilience/policy_file.h"
+#include "rpc/health.h"
 #include "telemetry/log.h"
 
 namespace bookstore::orchestrator {
@@ -25,6 +26,7 @@ using resilience::Work;
 using Mode = PolicyInForce::Mode;
 
 constexpr std::chrono::milliseconds kAskLeaderAgain{50};
+constexpr base::DurationMs kHangsMs = 1'000;
 
 void show_policy(http::Exchange& exchange, int status, const PolicyInForce& policies) {
   http::Response response = http::json_response(status, policy_json(policies));
@@ -54,17 +56,32 @@ bool leader_follows(const Shop& shop, const FailurePolicy::Target& target, Mode 
       shop.executor.execution_breakers(), [&](const rpc::BreakerReport& one) {
         if (one.peer != target.first) return false;
         if (mode == Mode::kAutomatic) return !one.by_operator;
+        if (mode == Mode::kForcedOpen && one.under_way > 0) return false;  // it may yet charge
         return one.by_operator && resilience::to_text(one.now.state) == resilience::to_text(mode);
       });
 }
 
+// A call that has run out of time still lies in the socket of one that hangs, and is carried out
+// when that wakes. One that has died has forgotten it.
+bool hangs(const Shop& shop, const std::string& service) {
+  for (const rpc::Client* client : shop.services) {
+    if (client->peer() != service) continue;
+    for (const rpc::Client::Peer& peer : client->peers()) {
+      rpc::HealthCheck check(service, peer.address, shop.clock);
+      if (absl::IsDeadlineExceeded(check.ask(shop.within(kHangsMs)))) return true;
+    }
+  }
+  return false;
+}
+
 // Who holds payments back goes on to change the provider: he should not hear 200 before they stand.
-// False: no leader has followed by the deadline; whoever leads next finds the word in the database.
-bool wait_for_leader(const Shop& shop, const FailurePolicy::Target& target, Mode mode,
-                     base::Deadline deadline) {
+// False: they do not by the deadline; whoever leads next finds the word in the database.
+bool comes_into_force(const Shop& shop, const FailurePolicy::Target& target, Mode mode,
+                      base::Deadline deadline) {
   for (; !deadline.passed(shop.clock); std::this_thread::sleep_for(kAskLeaderAgain)) {
     shop.executor.status({.deadline = deadline});
-    if (leader_follows(shop, target, mode)) return true;
+    if (leader_follows(shop, target, mode))
+      return mode != Mode::kForcedOpen || !hangs(shop, target.first);
   }
   return false;
 }
@@ -86,7 +103,7 @@ void store_word(const Shop& shop, http::Exchange& exchange, const FailurePolicy:
         exchange, "database_unavailable",
         "It may not have been stored: say it again. The failure policy's file needs no database.");
   const bool in_force = target.second != Work::kExecution ||
-                        wait_for_leader(shop, target, word.mode, shop.within(Shop::kOperatorMs));
+                        comes_into_force(shop, target, word.mode, shop.within(Shop::kOperatorMs));
   show_policy(exchange, in_force ? 200 : 202, *shop.policies);
 }
 

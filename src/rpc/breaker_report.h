@@ -29,6 +29,7 @@ struct BreakerReport {
   bool by_operator = false;     // the state is his word, and neither the calls' nor the file's
   base::WallMs since_ms = 0;    // of the state; 0: it never tripped
   std::vector<Change> changes;  // oldest first
+  uint32_t under_way = 0;       // calls of any kind to that process: no breaker takes one back
 };
 
 // The last times that a breaker tripped and closed: in the log, and here for who looks. Any thread.

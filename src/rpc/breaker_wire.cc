@@ -39,6 +39,7 @@ contracts::common::Breaker write_breaker(const BreakerReport& report) {
   breaker.set_by_operator(report.by_operator);
   breaker.set_since_ms(report.since_ms);
   write_calls(report.now, *breaker.mutable_calls());
+  breaker.set_under_way(report.under_way);
   breaker.set_refused(report.now.refused);
   breaker.set_trial_in_ms(report.now.trial_in_ms);
   for (const BreakerReport::Change& from : report.changes) {
@@ -64,6 +65,7 @@ std::optional<BreakerReport> read_breaker(const contracts::common::Breaker& brea
   report.by_operator = breaker.by_operator();
   report.since_ms = breaker.since_ms();
   read_calls(breaker.calls(), report.now);
+  report.under_way = breaker.under_way();
   report.now.refused = breaker.refused();
   report.now.trial_in_ms = breaker.trial_in_ms();
   for (const auto& from : breaker.changes()) {

@@ -413,8 +413,11 @@ const std::string& Client::choose(std::string_view but_not) const {
 std::vector<BreakerReport> Client::breakers() const {
   std::vector<BreakerReport> breakers;
   for (size_t at = 0; at < impl_->instances_.size(); ++at) {
-    for (BreakerReport& breaker : impl_->instances_[at].guards().reports())
+    Instance& instance = impl_->instances_[at];
+    for (BreakerReport& breaker : instance.guards().reports()) {
+      breaker.under_way = static_cast<uint32_t>(instance.tally.under_way);
       breakers.push_back(std::move(breaker));
+    }
   }
   return breakers;
 }

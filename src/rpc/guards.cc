@@ -88,8 +88,9 @@ std::vector<BreakerReport> Guards::reports() {
   for (Line& line : lines_) {
     const Work work = line.guard.target().second;
     const bool by_operator = forced.contains(line.guard.target());
-    // Every process hears of a word about execution, and only the executors have such calls.
-    const bool concerns_us = by_operator && work != Work::kExecution;
+    // Every process hears every word, but the executors make calls for execution and nobody else.
+    const bool concerns_us =
+        by_operator && (work == Work::kExecution) == (config_.main_work == Work::kExecution);
     if (!line.used && work != config_.main_work && !concerns_us) continue;
     line.guard.follow(now_ms);
     BreakerReport report{.peer = config_.peer,

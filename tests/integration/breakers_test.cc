@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "absl/cleanup/cleanup.h"
 #include "cli/admin_client.h"
 #include "platform/executor_group.h"
 #include "running_platform.h"
@@ -22,16 +23,21 @@ class Breakers : public RunningPlatform {
   static cli::AdminReply say(const std::string& mode) {
     return admin().post("/breakers/payment/execution/" + mode, {}, "").value();
   }
-  // Of the executor that leads now, once it has kept payment from being asked.
-  static bool spares_payment() {
+  // That of the executor that leads now.
+  static bool payment_breaker_comes_to(const std::function<bool(const json::Value&)>& wanted) {
     for (const auto deadline = within(30'000); !deadline.passed(platform().clock());) {
       const cli::AdminReply shown = admin().get("/breakers").value();
       for (const json::Value& breaker : shown.body.at("items").as_array()) {
         const bool it = breaker.at("target") == "payment" && breaker.at("work") == "execution";
-        if (it && breaker.at("state") == "forced_open" && breaker.at("refused") != 0) return true;
+        if (it && wanted(breaker)) return true;
       }
     }
     return false;
+  }
+  static bool spares_payment() {
+    return payment_breaker_comes_to([](const json::Value& it) {
+      return it.at("state") == "forced_open" && it.at("refused") != 0;
+    });
   }
   static int64_t leader() {
     const cli::AdminReply cluster = admin().get("/cluster").value();
@@ -81,6 +87,36 @@ TEST_F(Breakers, NobodyIsChargedUntilPaymentIsReleasedWhoeverLeads) {
   EXPECT_THAT(released.body.at("forced").as_array(), ::testing::IsEmpty());
   EXPECT_EQ(end_of(id), "completed");
   EXPECT_EQ(shop().captures(id).value_or(-1), 1);
+}
+
+TEST_F(Breakers, AHoldIsNotInForceWhileAPaymentThatHangsHasCallsOfOurs) {
+  ASSERT_EQ(say("forced_open").status, 200);
+  const std::string id =
+      text_of(shop().checkout(cli::checkout_body(shopper(), {kPlenty.id, 1}), new_key()), "/id");
+  const pid_t payment = platform().view("payment").pid;
+  ASSERT_EQ(kill(payment, SIGSTOP), 0);
+  absl::Cleanup thaw = [payment] { kill(payment, SIGCONT); };
+  ASSERT_EQ(say("automatic").status, 200);
+  ASSERT_TRUE(
+      payment_breaker_comes_to([](const json::Value& it) { return it.at("under_way") != 0; }));
+  EXPECT_EQ(say("forced_open").status, 202);
+  ASSERT_TRUE(
+      payment_breaker_comes_to([](const json::Value& it) { return it.at("under_way") == 0; }));
+  EXPECT_EQ(say("forced_open").status, 202)
+      << "the call has run out of time, and lies in the socket";
+  std::move(thaw).Invoke();
+  EXPECT_EQ(say("forced_open").status, 200);
+  ASSERT_EQ(say("automatic").status, 200);
+  EXPECT_EQ(end_of(id), "completed");
+}
+
+TEST_F(Breakers, WhatIsSaidAboutCheckoutsIsNoneOfTheExecutorsBusiness) {
+  ASSERT_EQ(admin().post("/breakers/payment/checkout/forced_open", {}, "").value().status, 200);
+  ASSERT_EQ(say("observing").status, 200) << "now the leader has read both words";
+  EXPECT_THAT(json::write(admin().get("/cluster").value().body.at("why")),
+              ::testing::Not(::testing::HasSubstr("switched off")));
+  EXPECT_EQ(say("automatic").status, 200);
+  EXPECT_EQ(admin().post("/breakers/payment/checkout/automatic", {}, "").value().status, 200);
 }
 
 }  // namespace

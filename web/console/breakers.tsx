@@ -81,6 +81,7 @@ function without({ target, work, name, state }: Breaker, all: Breaker[], policy?
 
 // A person knows what no call has shown yet: that a service is about to stop, or that it is back.
 const MODES = { automatic: 'Let the shop decide again', forced_open: 'Do not ask it', observing: 'Ask it whatever happens' };
+const NOT_IN_FORCE = 'not yet in force: the leading executor had not confirmed it, or calls from before could still be carried out.';
 
 function Force({ breaker: { target, work, name, address, state, by_operator }, renew }: { breaker: Breaker; renew: () => void }) {
   const [status, setStatus] = useState('');
@@ -95,7 +96,7 @@ function Force({ breaker: { target, work, name, address, state, by_operator }, r
       const answer = await answerTo(`/admin/v1/breakers/${target}/${work}/${mode}`, {
         method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify({ by: 'operator', reason }),
       });
-      setStatus(answer.status === 202 ? 'Stored, and not yet in force: no executor that leads has confirmed it.' : 'Done.');
+      setStatus(answer.status === 202 ? `Stored. At ${time(new Date().toISOString())} it was ${NOT_IN_FORCE}` : 'Done.');
     } catch (error) {
       setStatus(`Not done: ${said(error)}`);
     }

@@ -16,7 +16,6 @@ namespace wire = contracts::executor;
 
 constexpr base::DurationMs kIntroduceMs = 1'000;
 constexpr base::DurationMs kReconnectMs = 200;
-constexpr size_t kLeftMax = 64;
 constexpr int kCallsMax = 2;  // at once, to each
 
 absl::Status refuse_letters(std::string_view why) {
@@ -48,7 +47,7 @@ void write(const Tidings& tidings, wire::DeliverRequest& request) {
 Tidings read_tidings(const wire::DeliverRequest& request) {
   Tidings tidings{.time_ms = request.time_ms(),
                   .reads = request.format(),
-                  .agrees_to = request.agrees_to() == 0 ? request.format() : request.agrees_to(),
+                  .agrees_to = request.agrees_to(),
                   .group_format = request.group_format(),
                   .group_version = request.group_version()};
   tidings.states.term = request.states().term();
@@ -80,30 +79,53 @@ RpcPeers::RpcPeers(Config config, const base::Clock& clock, base::Random& random
 }
 
 RpcPeers::~RpcPeers() {
-  std::vector<std::unique_ptr<rpc::Client>> clients;
+  std::vector<std::unique_ptr<Connection>> connections;
   {
     const std::lock_guard lock(mutex_);
     ending_ = true;
-    clients = std::move(left_);
-    for (auto& [id, peer] : peers_) clients.push_back(std::move(peer.client));
+    connections.swap(retired_);
+    for (auto& [id, peer] : peers_) connections.push_back(std::move(peer.connection));
   }
-  clients.clear();  // their last calls end, and take the lock
+  connections.clear();  // waits for callbacks, which take the lock
 }
 
 void RpcPeers::meet(raft::NodeId id, const std::string& address) {
   if (id == config_.id || id == raft::kNobody || address.empty()) return;
-  const std::lock_guard lock(mutex_);
-  Peer& peer = peers_[id];
-  if (peer.address == address || ending_) return;
-  // Whoever moves house that often is not believed.
-  if (left_.size() >= kLeftMax) return;
-  if (peer.client != nullptr) {
-    left_.push_back(std::move(peer.client));
-    telemetry::log(telemetry::Level::kInfo, "member_moved",
-                   {{"member", std::to_string(id)}, {"from", peer.address}, {"to", address}});
+  {
+    const std::lock_guard lock(mutex_);
+    if (ending_) return;
+    Peer& peer = peers_[id];
+    if (peer.address == address) return;  // never true for a new peer
+    if (peer.connection != nullptr) {
+      retired_.push_back(std::move(peer.connection));
+      telemetry::log(telemetry::Level::kInfo, "member_moved",
+                     {{"member", std::to_string(id)}, {"from", peer.address}, {"to", address}});
+    }
+    peer.address = address;
+    peer.connection = std::make_unique<Connection>();
+    peer.connection->client =
+        std::make_unique<rpc::Client>(client_config(id, address), clock_, random_);
   }
-  peer.address = address;
-  peer.client = std::make_unique<rpc::Client>(client_config(id, address), clock_, random_);
+  destroy_idle_connections();
+}
+
+void RpcPeers::release(Connection& connection) {
+  const std::lock_guard lock(mutex_);
+  --connection.users;
+}
+
+void RpcPeers::destroy_idle_connections() {
+  std::vector<std::unique_ptr<Connection>> idle;  // destroyed after the lock is released
+  const std::lock_guard lock(mutex_);
+  for (auto& connection : retired_) {
+    if (connection->users == 0) idle.push_back(std::move(connection));
+  }
+  std::erase(retired_, nullptr);
+}
+
+size_t RpcPeers::retired_connections() const {
+  const std::lock_guard lock(mutex_);
+  return retired_.size();
 }
 
 std::string RpcPeers::address(raft::NodeId id) const {
@@ -140,6 +162,7 @@ void RpcPeers::send(std::vector<Member::Letter> letters, Tidings tidings) {
   }
   for (auto& [reply, answers] : replies) reply(std::move(answers));
   for (const raft::NodeId id : to) call(id);
+  destroy_idle_connections();
 }
 
 wire::DeliverRequest RpcPeers::next_request(raft::NodeId id, Peer& peer) {
@@ -173,18 +196,23 @@ wire::DeliverRequest RpcPeers::next_request(raft::NodeId id, Peer& peer) {
 
 void RpcPeers::call(raft::NodeId id) {
   wire::DeliverRequest request;
-  rpc::Client* client = nullptr;
+  Connection* connection = nullptr;
   {
     const std::lock_guard lock(mutex_);
     Peer& peer = peers_.at(id);
     if (ending_ || !peer.urgent || peer.calls == kCallsMax) return;
     ++peer.calls;
     request = next_request(id, peer);
-    client = peer.client.get();  // stays until the end of this
+    connection = peer.connection.get();
+    connection->users += 2;  // this function and the callback, which may finish in either order
   }
-  client->call(
-      wire::kDeliver, request, {.deadline = base::Deadline::after(clock_, config_.timeout_ms)},
-      [this, id](const absl::StatusOr<wire::DeliverReply>& reply) { call_ended(id, reply); });
+  connection->client->call(wire::kDeliver, request,
+                           {.deadline = base::Deadline::after(clock_, config_.timeout_ms)},
+                           [this, id, connection](const absl::StatusOr<wire::DeliverReply>& reply) {
+                             call_ended(id, reply);
+                             release(*connection);
+                           });
+  release(*connection);
 }
 
 void RpcPeers::call_ended(raft::NodeId id, const absl::StatusOr<wire::DeliverReply>& reply) {

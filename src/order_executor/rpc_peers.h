@@ -57,7 +57,17 @@ class RpcPeers final : public Peers {
   void meet(raft::NodeId id, const std::string& address) override;
   std::string group() const override { return config_.group; }
 
+  // Returns the number of clients for former addresses that have not been destroyed yet. Each is
+  // destroyed by the first send() or address change after its calls have ended. Thread-safe.
+  size_t retired_connections() const;
+
  private:
+  // The client for one address of a peer. Destroying a client waits for its callbacks, so a
+  // connection is destroyed only without `mutex_` and never from one of its own callbacks.
+  struct Connection {
+    int users = 0;  // running call() invocations and unfinished callbacks; guarded by `mutex_`
+    std::unique_ptr<rpc::Client> client;
+  };
   using Reply = std::function<void(absl::StatusOr<contracts::executor::DeliverReply>)>;
   struct Peer {
     std::string address;
@@ -67,10 +77,14 @@ class RpcPeers final : public Peers {
     int calls = 0;                     // under way
     Reply open;                        // of the last call from there, if it waits for our answers
     base::SteadyMs introduced_ms = 0;  // when it was last told whom we know
-    std::unique_ptr<rpc::Client> client;
+    // Null only in the destructor.
+    std::unique_ptr<Connection> connection;
   };
 
   void call(raft::NodeId id);
+  void release(Connection& connection);
+  // Destroys the retired connections that have no users. The caller must not hold `mutex_`.
+  void destroy_idle_connections();
   void call_ended(raft::NodeId id, const absl::StatusOr<contracts::executor::DeliverReply>& reply);
   // Who sent them is known from then on.
   absl::StatusOr<std::vector<Member::Content>> read(
@@ -88,9 +102,9 @@ class RpcPeers final : public Peers {
   mutable std::mutex mutex_;  // guards what follows
   std::map<raft::NodeId, Peer> peers_;
   Tidings tidings_;  // the newest
-  // Of addresses that a member has left. They end with us: the thread that hears of a new address
-  // may be the one that their last call needs.
-  std::vector<std::unique_ptr<rpc::Client>> left_;
+  // Connections to former addresses, kept until their calls end. Bounded by the limit on calls in
+  // flight per peer, which counts calls to all of the peer's addresses.
+  std::vector<std::unique_ptr<Connection>> retired_;
   bool ending_ = false;
   bool replies_wait_ = true;
 };

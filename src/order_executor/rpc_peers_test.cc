@@ -7,6 +7,7 @@
 
 #include <condition_variable>
 #include <filesystem>
+#include <thread>
 
 #include "absl/strings/str_cat.h"
 
@@ -102,6 +103,47 @@ TEST_F(RpcPeersTest, WhoWritesIsKnownFromThenOn) {
   EXPECT_EQ(ones_[1].peers->address(2), address(2));
   send(1, 2, 8);
   EXPECT_THAT(ones_[2].heard.after(1), ElementsAre(8));
+}
+
+TEST_F(RpcPeersTest, NewPeerAfterManyAddressChangesIsReachable) {
+  start(1, {{2, address(2)}});
+  start(3, {});
+  for (raft::NodeId change = 1; change <= 100; ++change) {
+    ones_[1].peers->meet(2, address(100 + change));
+  }
+  ones_[1].peers->meet(3, address(3));
+  send(1, 3, 7);
+  EXPECT_THAT(ones_[3].heard.after(1), ElementsAre(7));
+}
+
+TEST_F(RpcPeersTest, HundredthAddressChangeIsFollowedAndIdleClientsAreDestroyed) {
+  start(1, {{2, address(100)}});
+  start(2, {});
+  RpcPeers& peers = *ones_[1].peers;
+  for (raft::NodeId change = 1; change < 100; ++change) peers.meet(2, address(100 + change));
+  peers.meet(2, address(2));
+  EXPECT_EQ(peers.address(2), address(2));
+  EXPECT_EQ(peers.retired_connections(), 0u);
+  send(1, 2, 7);
+  EXPECT_THAT(ones_[2].heard.after(1), ElementsAre(7));
+}
+
+// The response carries the new address, so the client is retired from inside its own callback.
+TEST_F(RpcPeersTest, ClientRetiredDuringItsCallIsDestroyedAfterTheCall) {
+  start(1, {{2, absl::StrCat("unix:", folder_, "/./2")}});  // an alias of address(2)
+  start(2, {});
+  send(1, 2, 7);
+  ASSERT_THAT(ones_[2].heard.after(1), ElementsAre(7));
+  send(2, 1, 8);
+  ASSERT_THAT(ones_[1].heard.after(1), ElementsAre(8));
+  RpcPeers& peers = *ones_[1].peers;
+  EXPECT_EQ(peers.address(2), address(2));
+  const auto deadline = std::chrono::steady_clock::now() + kPatience;
+  while (peers.retired_connections() > 0 && std::chrono::steady_clock::now() < deadline) {
+    peers.send({}, {});
+    std::this_thread::yield();
+  }
+  EXPECT_EQ(peers.retired_connections(), 0u);
 }
 
 TEST_F(RpcPeersTest, AnotherGroupsLettersAreNotTaken) {

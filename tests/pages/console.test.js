@@ -78,6 +78,32 @@ test('one book gets another price and a new count, and leaves the shop', async (
   await page.getByText('Quagga Husbandry is off sale.').waitFor();
 });
 
+// ISO 4217 gives HUF two decimals, while Chromium's Intl defaults to none.
+test('a price in HUF is the same in the shop and in the console', async (t) => {
+  const page = await signIn(t);
+  const admin = (method, path, body) => page.evaluate(([url, request]) => fetch(url, request).then(({ ok }) => ok),
+    [`/admin/v1/${path}`, { method, body, headers: { ...body && { 'Content-Type': 'text/csv' }, 'Bookstore-Console': '1' } }]);
+  assert.ok(await admin('POST', 'catalogue/import?recount=true', 'id,title,price,currency,stock\npriced-in-huf,Mangalica Husbandry,4990,HUF,3\n'));
+  try {
+    const shop = await visit(t, '/books/priced-in-huf');
+    assert.match(await shop.locator('.price').textContent(), /^HUF\s4,990\.00$/);
+    await shop.getByRole('button', { name: 'Add to cart' }).click();
+    await shop.getByRole('link', { name: 'Go to the cart' }).click();
+    await shop.getByRole('link', { name: 'Check out' }).click();
+    await shop.getByRole('button', { name: /^Buy for HUF\s4,990\.00/ }).waitFor();
+
+    await page.getByRole('link', { name: 'Catalogue' }).click();
+    await page.getByLabel('Find a book').fill('mangalica');
+    await page.keyboard.press('Enter');
+    assert.equal(await page.getByLabel('Price in HUF').inputValue(), '4990.00');
+    await page.getByLabel('Price in HUF').fill('5490.50');
+    await page.getByRole('button', { name: 'Save' }).click();
+    await page.getByRole('status').getByText(/HUF\s5,490\.50,/).waitFor();
+  } finally {
+    await admin('DELETE', 'books/priced-in-huf');
+  }
+});
+
 test('a decision says what it will do, and then what it did', async (t) => {
   const sent = [];
   const decided = (order, request) => {

@@ -9,10 +9,10 @@ import { pathToFileURL } from 'node:url';
 
 const folder = mkdtempSync(join(tmpdir(), 'console-'));
 after(() => rmSync(folder, { recursive: true }));
-const names = ['causality', 'judge', 'state', 'news'];
+const names = ['causality', 'judge', 'state', 'reduce', 'news'];
 execFileSync('esbuild', [...names.map((name) => new URL(`../../web/console/${name}.ts`, import.meta.url).pathname),
   '--bundle', '--format=esm', '--out-extension:.js=.mjs', `--outdir=${folder}`, '--log-level=warning']);
-const [{ layout, relation }, { judge }, { nothing, reduce }, { tell }] = await Promise.all(names.map((name) => import(pathToFileURL(join(folder, `${name}.mjs`)))));
+const [{ layout, relation }, { judge }, { nothing }, { reduce }, { tell }] = await Promise.all(names.map((name) => import(pathToFileURL(join(folder, `${name}.mjs`)))));
 
 // ---- Causality --------------------------------------------------------------------------------------------
 

@@ -1,7 +1,8 @@
 // The stream of events as a state that pages can show, with the server's time.
 import { useSyncExternalStore } from 'react';
 import { isSignedIn, Refused } from './api';
-import { nothing, reduce, type Message, type State } from './state';
+import { reduce } from './reduce';
+import { nothing, type Message, type State } from './state';
 
 export interface Heard { state: State; now: number }
 

@@ -1,14 +1,7 @@
 // What has happened between two looks at the platform, and how one would tell it to a colleague. Pure.
 import { absence } from './absence';
 import { both, count, duration } from './format';
-import { isGone, leaderOf, nameOf, quorumOf, since, type Cluster, type State } from './state';
-
-export type News = { at: number } & (
-  | { event: 'leading'; member: string; after: string; silent: boolean; vacant_ms: number }
-  | { event: 'no_leader'; silent: string[] }
-  | { event: 'gone'; name: string; member: boolean; code: string; problem: string }
-  | { event: 'back'; name: string; member: boolean; away_ms: number; behind: number }
-);
+import { isGone, leaderOf, nameOf, quorumOf, since, type Cluster, type News, type State } from './state';
 
 const silent = (cluster: Cluster) => cluster.members.filter(isGone).map(nameOf);
 const isPaused = (cluster: Cluster) => cluster.members.length - silent(cluster).length < quorumOf(cluster);

@@ -5,11 +5,11 @@ import { useHeard, type Heard } from './feed';
 import { duration, plural, time } from './format';
 import { judge } from './judge';
 import { Leaders } from './leaders';
-import { tell, type News } from './news';
+import { tell } from './news';
 import { Say, Sign } from './parts';
 import { Axis, Hatching, type Span } from './picture';
 import { Rows } from './rows';
-import { KEPT_MS, type State } from './state';
+import { KEPT_MS, type News, type State } from './state';
 
 const SPAN_S = KEPT_MS / 1000;
 

@@ -1,19 +1,30 @@
-// An amount as people write it where the reader lives.
+// Formats amounts of money. The number of decimals comes from the server's ISO 4217 table
+// (src/base/currency.cc). Intl's own number is a display convention that differs from ISO 4217 for HUF,
+// RSD, IQD and others, and between browsers.
+import DECIMALS from 'tables/currencies.json';
 import { LOCALE } from './locale';
 
+// `minor` is an integer in the minor unit of the ISO 4217 currency.
 export interface Money { currency: string; minor: number }
+
+const decimalsOf = (currency: string) => DECIMALS[currency] ?? 2;  // the same default as base::format_money
+const major = ({ currency, minor }: Money) => minor / 10 ** decimalsOf(currency);
 
 const formats = new Map<string, Intl.NumberFormat>();
 
-function formatOf(currency: string): Intl.NumberFormat {
-  let format = formats.get(currency);
-  if (!format) formats.set(currency, format = new Intl.NumberFormat(LOCALE, { style: 'currency', currency }));
-  return format;
+function format(amount: Money, decimals: number): string {
+  const { currency } = amount;
+  const key = `${currency} ${decimals}`;
+  let cached = formats.get(key);
+  if (!cached) formats.set(key, cached = new Intl.NumberFormat(LOCALE, { style: 'currency', currency, minimumFractionDigits: decimals, maximumFractionDigits: decimals }));
+  return cached.format(major(amount));
 }
 
-const digitsOf = (currency: string) => formatOf(currency).resolvedOptions().maximumFractionDigits ?? 2;  // ¥1,200 has no cents
+// Returns the exact amount in the reader's locale: "€15.99", "¥1,200".
+export const money = (amount: Money) => format(amount, decimalsOf(amount.currency));
 
-export const money = ({ currency, minor }: Money) => formatOf(currency).format(minor / 10 ** digitsOf(currency));
+// Like money(), but omits the decimals of a whole amount: "€15". Never rounds.
+export const shortMoney = (amount: Money) => (Number.isInteger(major(amount)) ? format(amount, 0) : money(amount));
 
-// As one types it into a field: 15.99
-export const plain = ({ currency, minor }: Money) => (minor / 10 ** digitsOf(currency)).toFixed(digitsOf(currency));
+// Returns the amount for an input field, in a form that the catalogue import parses: "15.99".
+export const plain = (amount: Money) => major(amount).toFixed(decimalsOf(amount.currency));

@@ -1,6 +1,5 @@
 // The shop's API as the pages use it. /openapi.json has the whole of it.
 import type { Money } from '../shared/money';
-import { kept } from './kept';
 
 export type { Money } from '../shared/money';
 
@@ -50,7 +49,7 @@ export interface Answer<T> { status: number; body: T; etag: string | null }
 
 export const ANSWER_MS = 30_000;  // the server's own deadlines are shorter
 
-interface Question { method?: string; headers?: Record<string, string>; body?: unknown; signal?: AbortSignal; waitS?: number }
+export interface Question { method?: string; headers?: Record<string, string>; body?: unknown; signal?: AbortSignal; waitS?: number }
 
 // Rejects with a Problem, or with what fetch throws when nothing came back.
 export async function ask<T>(path: string, { method = 'GET', headers = {}, body, signal, waitS = 0 }: Question = {}): Promise<Answer<T>> {
@@ -73,20 +72,6 @@ export async function ask<T>(path: string, { method = 'GET', headers = {}, body,
   } finally {
     clearTimeout(late);
     signal?.removeEventListener('abort', stop);
-  }
-}
-
-// With the token of this browser's customer. One that is no longer valid is forgotten, and the answer
-// is then the one for anybody.
-export async function askAsCustomer<T>(path: string, question: Question = {}): Promise<Answer<T>> {
-  const { token } = kept.read();
-  if (!token) return ask<T>(path, question);
-  try {
-    return await ask<T>(path, { ...question, headers: { ...question.headers, Authorization: `Bearer ${token}` } });
-  } catch (problem) {
-    if (!(problem instanceof Problem && problem.code === 'customer_token_invalid')) throw problem;
-    kept.change((all) => ({ ...all, token: undefined }));
-    return ask<T>(path, question);
   }
 }
 

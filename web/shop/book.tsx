@@ -1,6 +1,7 @@
 // A book's page: what it is, what it costs, and what is like it.
 import { useEffect, useState, type CSSProperties, type ReactNode } from 'react';
-import { Problem, askAsCustomer, readBook, seenBook, type Book, type Suggestion } from './api';
+import { Problem, readBook, seenBook, type Book, type Suggestion } from './api';
+import { askAsCustomer } from './customer';
 import { cover } from './covers';
 import { cart, useKept } from './kept';
 import { BookItem, Cover, Shelf, Stock, Title, languageName, money, why } from './parts';

@@ -1,6 +1,7 @@
 // One purchase, from the press of the button to an order (ADR 53): it is sent while the shopper wants it and
 // nobody has decided, always under the cart's key, so that it buys once however often it is sent.
-import { ANSWER_MS, Problem, ask, askAsCustomer, type Order } from './api';
+import { ANSWER_MS, Problem, ask, type Order } from './api';
+import { askAsCustomer } from './customer';
 import { cameToNothing, kept, placed, press, settle, type Press, type Refusal } from './kept';
 
 const WAIT_MAX_MS = 10_000;

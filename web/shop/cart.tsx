@@ -1,7 +1,7 @@
 // The cart. A line that is taken out leaves a way back.
 import { useEffect, useRef, useState } from 'react';
-import { total, useLines, type Line as CartLine } from './lines';
-import { cart, type Item } from './kept';
+import { total, useLines } from './lines';
+import { cart, type Item, type Line as CartLine } from './kept';
 import { Cover, Title, bookUrl, money, sum } from './parts';
 import { Link, useTitle } from '../shared/place';
 

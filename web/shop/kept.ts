@@ -1,10 +1,12 @@
 // What this browser keeps, the same in all its tabs: the cart, what was ordered here, and the token by
 // which the shop knows its customer. Card numbers are never among it.
 import { useSyncExternalStore } from 'react';
-import type { Money, Order, Problem } from './api';
-import type { Line } from './lines';
+import type { Book, Money, Order, Problem } from './api';
 
 export interface Item { book_id: string; quantity: number; price?: Money }  // the price that was seen
+
+// A cart item with the book's current data. `quantity` is limited to `most`, the copies that can be ordered.
+export interface Line { item: Item; book?: Book; quantity: number; most: number; note?: string }
 
 export type Refusal = Pick<Problem, 'code' | 'errors' | 'orderId'>;
 export type Stop = 'stopped' | 'left' | 'cart_changed' | 'gave_up';

@@ -1,10 +1,8 @@
 // The cart as it can be bought now: today's prices, and no more copies than there are.
 import { useEffect, useState } from 'react';
 import { Problem, readBook, seenBook, type Book, type Money } from './api';
-import { cart, useKept, type Item } from './kept';
+import { cart, useKept, type Item, type Line } from './kept';
 import { money } from './parts';
-
-export interface Line { item: Item; book?: Book; quantity: number; most: number; note?: string }
 
 export const total = (lines: Line[]): Money[] => lines.flatMap(({ book, quantity }) => (
   book && quantity > 0 ? [{ currency: book.price.currency, minor: book.price.minor * quantity }] : []));

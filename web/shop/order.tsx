@@ -1,6 +1,7 @@
 // The live order: what is going on, in a sentence, and what can be done about it.
 import { useEffect, useLayoutEffect, useRef, useState, type ReactNode } from 'react';
-import { Problem, askAsCustomer, readBook, type Order, type Status } from './api';
+import { Problem, readBook, type Order, type Status } from './api';
+import { askAsCustomer } from './customer';
 import { brandName } from './card';
 import { over, useOrder } from './follow';
 import { cameToNothing, cart, orderedAgain, settle, useKept } from './kept';

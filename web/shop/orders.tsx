@@ -1,6 +1,7 @@
 // "My orders": what this browser's customer has bought, the newest first.
 import { useEffect, useState } from 'react';
-import { Problem, ask, askAsCustomer, readBook, type Order, type Status } from './api';
+import { Problem, ask, readBook, type Order, type Status } from './api';
+import { askAsCustomer } from './customer';
 import { kept, useKept } from './kept';
 import { LOCALE } from '../shared/locale';
 import { Covers, money } from './parts';

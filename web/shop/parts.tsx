@@ -32,7 +32,6 @@ export const Covers = ({ books }: { books: Named[] }) => (
 // ---- Words ---------------------------------------------------------------------------------------------
 
 export { money };
-export const roundMoney = (price: Money) => money(price).replace(/[.,]00(?!\d)/, '');
 
 // An order has one currency; a cart may hold two until the server says so.
 export function sum(parts: Money[]): string {

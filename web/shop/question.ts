@@ -1,10 +1,11 @@
 // A question for books, as it stands in the address.
-import { capital, languageName, roundMoney } from './parts';
+import { shortMoney } from '../shared/money';
+import { capital, languageName } from './parts';
 
-export const FILTERS: Record<string, { title: string; form?: RegExp; say: (value: string, currency: string) => string }> = {
+export const FILTERS: Record<string, { title: string; form?: RegExp; say: (value: string, currency?: string) => string }> = {
   language: { title: 'Language', say: languageName },
   subject: { title: 'Subject', say: capital },
-  max_price: { title: 'Price', form: /^\d{1,9}$/, say: (minor, currency) => `Up to ${roundMoney({ currency, minor: +minor })}` },
+  max_price: { title: 'Price', form: /^\d{1,9}$/, say: (minor, currency) => (currency ? `Up to ${shortMoney({ currency, minor: +minor })}` : 'Price limit') },
   in_stock: { title: 'Stock', form: /^true$/, say: () => 'In stock' },
 };
 
@@ -21,4 +22,4 @@ export function asked(query: URLSearchParams, changes: Record<string, string> = 
 export const address = (question: URLSearchParams) => (`${question}` ? `/?${question}` : '/');
 export const filtersOf = (question: URLSearchParams) => Object.keys(FILTERS).filter((name) => question.has(name));
 
-export interface Asking { question: URLSearchParams; currency: string }
+export interface Asking { question: URLSearchParams; currency?: string }

@@ -3,7 +3,8 @@ import { addressForm, countryName } from './address';
 import type { FieldError } from './api';
 import { brandOf, digitsOf, monthAndYear, plainlyWrong } from './card';
 import type { Values } from './form';
-import { total, type Line } from './lines';
+import type { Line } from './kept';
+import { total } from './lines';
 import { sentence } from './problems';
 
 export const SHIPPING = '/shipping_address';

@@ -1,6 +1,7 @@
 // Home and search. The address holds the question, so that a result can be kept, shared and gone back to.
 import { useEffect, useId, useRef, useState } from 'react';
-import { askAsCustomer, type BookPage, type Suggestion } from './api';
+import { readBooks, type BookPage, type Suggestion } from './api';
+import { askAsCustomer } from './customer';
 import { Chosen, Filters } from './filters';
 import { howMany, useBooks } from './found';
 import { useKept } from './kept';
@@ -92,13 +93,24 @@ function Found({ page, more }: { page: BookPage; more: () => Promise<void> }) {
   );
 }
 
+// Returns the currency of the price filter, which the address gives in minor units only. If the filter leaves
+// no book to take the currency from, fetches one.
+function useCurrency(question: URLSearchParams, page?: BookPage): string | undefined {
+  const [fallback, setFallback] = useState<string>();
+  const needed = question.has('max_price') && page?.items.length === 0 && !fallback;
+  useEffect(() => {
+    if (needed) readBooks(new URLSearchParams({ limit: '1' })).then(({ items }) => setFallback(items[0]?.price.currency), () => { /* the label omits the amount */ });
+  }, [needed]);
+  return page?.items[0]?.price.currency ?? fallback;
+}
+
 export function Search() {
   const question = asked(usePlace().query);
   const { page, lost, more } = useBooks(question);
   const books = useRef<HTMLElement>(null);
   const q = question.get('q');
   useTitle(q ? `“${q}”` : undefined);
-  const asking = { question, currency: page?.items[0]?.price.currency ?? 'EUR' };
+  const asking = { question, currency: useCurrency(question, page) };
   return (
     <main id="main" className="home" tabIndex={-1}>
       <Line page={page} lost={lost} {...asking} onEnter={() => books.current?.focus()} />

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""Writes what the checkout page knows of addresses and cards, out of the server's own tables, so that
-page and server never disagree. Runs at each build: make_tables.py FOLDER."""
+"""Generates the pages' address, card and currency tables from the server's sources, so that
+pages and server never disagree. Runs at each build: make_tables.py FOLDER."""
 import json
 import pathlib
 import re
@@ -8,6 +8,7 @@ import sys
 
 WEB = pathlib.Path(__file__).resolve().parent.parent
 RULES = WEB.parent / "src" / "transaction_verification"
+CURRENCIES = WEB.parent / "src" / "base" / "currency.cc"
 SHORT_LIST = 10
 USUAL = "line1 / postal_code city"
 
@@ -57,10 +58,17 @@ def cards():
             for first, last, digits, brand, _ in rows("iin_ranges.inc")]
 
 
+def currencies():
+    """Returns the number of decimals of every accepted currency: {"EUR": 2, "JPY": 0, …}."""
+    lists = dict(re.findall(r"string_view (k\w+) =([^;]*);", CURRENCIES.read_text(encoding="utf-8")))
+    decimals = {"kNone": 0, "kTwo": 2, "kThree": 3}
+    return {code: decimals[name] for name, codes in lists.items() for code in re.findall(r"[A-Z]{3}", codes)}
+
+
 def main(folder):
-    for name, table in (("addresses", addresses()), ("cards", cards())):
+    for name, table in (("addresses", addresses()), ("cards", cards()), ("currencies", currencies())):
         if len(table) < 100:
-            sys.exit(f"{name}: only {len(table)} rows; have the tables of {RULES} another form?")
+            sys.exit(f"{name}: only {len(table)} rows; has the format of its source changed?")
         text = json.dumps(table, ensure_ascii=False, separators=(",", ":"))
         pathlib.Path(folder, f"{name}.json").write_text(text, encoding="utf-8")
 

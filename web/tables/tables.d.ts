@@ -3,6 +3,10 @@ declare module 'tables/cards.json' {
   const ranges: [digits: number, from: number, to: number, brand: string][];
   export default ranges;
 }
+declare module 'tables/currencies.json' {
+  const decimals: Record<string, number | undefined>;
+  export default decimals;
+}
 declare module 'tables/addresses.json' {
   const countries: Record<string, Record<string, string>>;
   export default countries;

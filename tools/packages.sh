@@ -20,6 +20,7 @@ libcurl4-openssl-dev                    fetches covers that a catalogue names
 libpq-dev                               talks to PostgreSQL
 postgresql-15|postgresql-17             the database
 libxxhash-dev                           checksums of the order log
+libutf8proc-dev                         decodes and encodes UTF-8
 libcli11-dev                            command lines
 libspdlog-dev                           logs
 prometheus-cpp-dev                      metrics

@@ -1,13 +1,15 @@
 bookstore_library(NAME base LAYER 0
-  HDRS bytes.h check.h clock.h crash_point.h currency.h deadline.h durable_writes.h expiring_map.h free_space.h ids.h ip_address.h mailbox.h money.h progress.h random.h status.h trouble.h typed_text.h worker_pool.h
-  SRCS bytes.cc check.cc clock.cc crash_point.cc free_space.cc currency.cc ids.cc ip_address.cc money.cc random.cc status.cc typed_text.cc worker_pool.cc
-  EXTERNAL absl xxhash threads)
+  HDRS backoff.h bytes.h check.h clock.h crash_point.h currency.h deadline.h durable_writes.h expiring_map.h file.h free_space.h ids.h ip_address.h mailbox.h money.h periodic_task.h progress.h random.h status.h trouble.h typed_text.h utf8.h worker_pool.h
+  SRCS bytes.cc check.cc clock.cc crash_point.cc file.cc free_space.cc currency.cc ids.cc ip_address.cc money.cc periodic_task.cc random.cc status.cc typed_text.cc utf8.cc worker_pool.cc
+  EXTERNAL absl utf8proc xxhash threads)
 if(BOOKSTORE_CRASH_POINTS)
   target_compile_definitions(base PUBLIC BOOKSTORE_CRASH_POINTS)
 endif()
 
 bookstore_test(NAME base_test LABELS fast pure DEPS base
-  SRCS bytes_test.cc clock_test.cc crash_point_test.cc currency_test.cc expiring_map_test.cc ids_test.cc ip_address_test.cc mailbox_test.cc money_test.cc typed_text_test.cc worker_pool_test.cc)
+  SRCS backoff_test.cc bytes_test.cc clock_test.cc crash_point_test.cc currency_test.cc expiring_map_test.cc file_test.cc ids_test.cc ip_address_test.cc mailbox_test.cc money_test.cc periodic_task_test.cc typed_text_test.cc utf8_test.cc worker_pool_test.cc)
+# For tests/fakes/base/file_call_recorder.h.
+target_link_options(base_test PRIVATE "LINKER:--wrap=fsync,--wrap=rename,--wrap=link")
 
 # A build that could be shipped refuses crash points.
 add_test(NAME crash_points_refused_in_release COMMAND ${CMAKE_COMMAND} -DBOOKSTORE_CRASH_POINTS=ON

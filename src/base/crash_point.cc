@@ -1,46 +1,19 @@
 #include "base/crash_point.h"
 
-#include <fcntl.h>
 #include <signal.h>
 #include <unistd.h>
 
 #include <charconv>
 #include <cstdlib>
-#include <fstream>
-#include <sstream>
 
 #include "base/check.h"
+#include "base/file.h"
 
 namespace bookstore::base {
 namespace {
 
 constexpr std::string_view kBeforeSuffix = ".before";
 constexpr std::string_view kAfterSuffix = ".after";
-
-std::string read_text(const std::filesystem::path& file) {
-  std::ifstream in(file);
-  std::ostringstream text;
-  text << in.rdbuf();
-  return text.str();
-}
-
-void sync_path(const std::filesystem::path& path) {
-  const int fd = open(path.c_str(), O_RDONLY | O_CLOEXEC);
-  if (fd < 0) return;
-  fsync(fd);
-  close(fd);
-}
-
-// False: somebody else has made it.
-bool make_marker(const std::filesystem::path& marker, const std::string& text) {
-  const int fd = open(marker.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644);
-  if (fd < 0) return false;
-  const bool written = write(fd, text.data(), text.size()) == static_cast<ssize_t>(text.size());
-  fsync(fd);
-  close(fd);
-  sync_path(marker.parent_path());
-  return written;
-}
 
 }  // namespace
 
@@ -99,7 +72,7 @@ std::filesystem::path CrashSwitch::fired_file(const std::filesystem::path& folde
 
 bool CrashSwitch::due(CrashPoint point, size_t& number) {
   const std::lock_guard lock(mutex_);
-  std::string text = read_text(plan_file(folder_));
+  std::string text = read_file(plan_file(folder_)).value_or("");
   if (text != plan_) {
     plan_ = std::move(text);
     passed_.clear();
@@ -118,7 +91,7 @@ void CrashSwitch::pass(CrashPoint point) {
   size_t number = 0;
   if (!due(point, number)) return;
   const std::string said = name_of(point) + " " + std::to_string(getpid()) + "\n";
-  if (make_marker(fired_file(folder_, number), said)) raise(SIGKILL);
+  if (write_file(fired_file(folder_, number), said, {.overwrite = false}).ok()) raise(SIGKILL);
 }
 
 #ifdef BOOKSTORE_CRASH_POINTS

@@ -5,6 +5,7 @@ namespace {
 
 // ISO 4217 by decimals: codes and minor units of the maintenance agency's list one (SIX, 2025),
 // less metals, funds and units of account, and less what was withdrawn since (BGN, 2026).
+// web/tables/make_tables.py parses these lists by name to generate the table for the web pages.
 constexpr std::string_view kNone =
     "BIF CLP DJF GNF ISK JPY KMF KRW PYG RWF UGX VND VUV XAF XOF XPF";
 constexpr std::string_view kThree = "BHD IQD JOD KWD LYD OMR TND";

@@ -18,6 +18,9 @@ struct Money {
 std::optional<Money> add(const Money& a, const Money& b);
 std::optional<Money> multiply(const Money& price, int64_t quantity);
 
+// Returns the amount with the decimals of its currency and without the code: "25.99", "1200".
+std::string format_amount(const Money& money);
+
 // "EUR 25.99", "JPY 1200", "KWD 3.500": the decimals of src/base/currency.h.
 std::string format_money(const Money& money);
 

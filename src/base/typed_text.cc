@@ -1,27 +1,9 @@
 #include "base/typed_text.h"
 
+#include "base/utf8.h"
+
 namespace bookstore::base {
 namespace {
-
-struct Character {
-  char32_t code = 0;
-  size_t size = 1;  // bytes; a byte that begins no character stands for itself
-  bool valid = false;
-};
-
-Character first_of(std::string_view text) {
-  const auto lead = static_cast<unsigned char>(text[0]);
-  if (lead < 0x80) return {lead, 1, true};
-  const size_t size = lead >= 0xF0 ? 4 : lead >= 0xE0 ? 3 : 2;
-  if (lead < 0xC2 || lead > 0xF4 || text.size() < size) return {};
-  char32_t code = lead & (0x7FU >> size);
-  for (size_t i = 1; i < size; ++i) {
-    const auto next = static_cast<unsigned char>(text[i]);
-    if ((next & 0xC0) != 0x80) return {};
-    code = code << 6 | (next & 0x3F);
-  }
-  return {code, size, true};
-}
 
 constexpr bool within(char32_t code, char32_t first, char32_t last) {
   return code >= first && code <= last;
@@ -71,16 +53,16 @@ std::string clean(std::string_view text, Kind kind) {
   std::string joiners;  // kept only if another character follows at once
   bool blank = false;   // one is owed before the next character
   while (!text.empty()) {
-    const Character next = first_of(text);
+    const utf8::CodePoint next = utf8::decode_first(text);
     const std::string_view bytes = text.substr(0, next.size);
     text.remove_prefix(next.size);
-    if (next.valid && is_invisible(next.code)) continue;
-    if (next.valid && is_blank(next.code)) {
+    if (is_invisible(next.value)) continue;
+    if (is_blank(next.value)) {
       blank = true;
       joiners.clear();
       continue;
     }
-    if (next.valid && is_joiner(next.code)) {
+    if (is_joiner(next.value)) {
       if (kind == Kind::kText && !blank && !cleaned.empty()) joiners += bytes;
       continue;
     }
@@ -88,7 +70,7 @@ std::string clean(std::string_view text, Kind kind) {
     blank = false;
     cleaned += joiners;
     joiners.clear();
-    const char ascii = kind == Kind::kCode && next.valid ? ascii_of(next.code) : '\0';
+    const char ascii = kind == Kind::kCode ? ascii_of(next.value) : '\0';
     if (ascii != '\0') {
       cleaned += ascii;
     } else {

@@ -52,5 +52,10 @@ TEST(CleanText, TwiceIsOnce) {
   }
 }
 
+TEST(CleanText, OverlongEncodingsAreLeftUnchanged) {
+  EXPECT_EQ(clean_text("x\xE0\x80\xA0y"), "x\xE0\x80\xA0y");      // Overlong U+0020.
+  EXPECT_EQ(clean_code("\xF0\x8F\xBC\x91"), "\xF0\x8F\xBC\x91");  // Overlong U+FF11.
+}
+
 }  // namespace
 }  // namespace bookstore::base

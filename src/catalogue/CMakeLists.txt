@@ -6,12 +6,12 @@ bookstore_library(NAME catalogue_core LAYER 1
   DEPS base)
 
 bookstore_library(NAME catalogue LAYER 3
-  HDRS filter_counts.h filter_sql.h import.h keyword_search.h store.h title_lookup.h vocabulary.h
-  SRCS filter_counts.cc filter_sql.cc import.cc keyword_search.cc store.cc title_lookup.cc vocabulary.cc
+  HDRS filter_counts.h filter_sql.h import.h keyword_search.h store.h vocabulary.h
+  SRCS filter_counts.cc filter_sql.cc import.cc keyword_search.cc store.cc vocabulary.cc
   DEPS base catalogue_core postgres)
 
 bookstore_test(NAME catalogue_core_test LABELS fast pure DEPS catalogue_core EXTERNAL rapidcheck
   SRCS book_table_test.cc bookseller_files_test.cc csv_test.cc browse_request_test.cc fusion_test.cc isbn_test.cc known_book_test.cc language_test.cc number_words_test.cc price_test.cc search_cursor_test.cc
        text_encoding_test.cc text_match_test.cc spelling_test.cc)
 bookstore_test(NAME catalogue_test LABELS fast database DEPS catalogue inventory postgres_test_database
-  SRCS filter_counts_test.cc import_test.cc keyword_search_test.cc store_test.cc title_lookup_test.cc)
+  SRCS filter_counts_test.cc import_test.cc keyword_search_test.cc store_test.cc)

@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "base/typed_text.h"
+#include "base/utf8.h"
 #include "checkout/card_number.h"
 #include "json/json.h"
 
@@ -11,13 +12,6 @@ namespace bookstore::checkout {
 namespace {
 
 constexpr size_t kErrorsMax = 50;  // a body of 64 KiB can be wrong in thousands of places
-
-// Of UTF-8, which the parser has checked.
-size_t characters(std::string_view text) {
-  return static_cast<size_t>(std::count_if(text.begin(), text.end(), [](char c) {
-    return (static_cast<unsigned char>(c) & 0xc0) != 0x80;
-  }));
-}
 
 bool has_control_character(std::string_view text) {
   return std::any_of(text.begin(), text.end(),
@@ -104,7 +98,7 @@ std::string ObjectReader::cleaned(std::string_view name, const json::Value* valu
     refuse(name, "wrong_type", "A string is needed.");
     return "";
   }
-  if (characters(text) > characters_max) {
+  if (base::utf8::count(text) > characters_max) {
     refuse(name, "too_long", "At most " + std::to_string(characters_max) + " characters.");
   } else if (has_control_character(text)) {
     refuse(name, "invalid", "Control characters are not allowed.");
@@ -139,14 +133,6 @@ int64_t ObjectReader::integer(std::string_view name, int64_t min, int64_t max) {
     return 0;
   }
   return number;
-}
-
-std::optional<bool> ObjectReader::optional_boolean(std::string_view name) {
-  const json::Value* value = given(name);
-  if (value == nullptr) return std::nullopt;
-  if (value->is_bool()) return value->get_bool();
-  refuse(name, "wrong_type", "True or false is needed.");
-  return std::nullopt;
 }
 
 std::optional<ObjectReader> ObjectReader::object(std::string_view name) {

@@ -29,8 +29,6 @@ class ObjectReader {
   std::string code(std::string_view name, size_t characters_max);
   std::string optional_code(std::string_view name, size_t characters_max);
   int64_t integer(std::string_view name, int64_t min, int64_t max);
-  // Nothing when it is missing or no boolean.
-  std::optional<bool> optional_boolean(std::string_view name);
   // Nothing when it is missing or no object.
   std::optional<ObjectReader> object(std::string_view name);
   std::optional<ObjectReader> optional_object(std::string_view name);

@@ -16,7 +16,7 @@ constexpr std::string_view kRequestHeaders =
     "prefer, traceparent, tracestate, x-request-id, *";
 // What a page may read beside the body; everything else of an answer stays the browser's.
 constexpr std::string_view kAnswerHeaders =
-    "Allow, Deprecation, ETag, Idempotency-Replayed, Link, Location, Preference-Applied, "
+    "Allow, ETag, Idempotency-Replayed, Link, Location, Preference-Applied, "
     "Retry-After, traceparent, WWW-Authenticate, X-Request-Id";
 // Two hours, the longest that Chrome believes.
 constexpr std::string_view kPreflightSeconds = "7200";

@@ -18,7 +18,7 @@ class Exchange {
   virtual ~Exchange() = default;
   // Does not change while the exchange lives, but for take_body().
   virtual const Request& request() const = 0;
-  // Moves the body out, for handlers that must know when it leaves memory. Handler's thread only.
+  // Moves the body out, for handlers that must know when it leaves memory. Not thread-safe.
   virtual std::string take_body() = 0;
   // Any thread. Only the first answer counts; one for a client that is gone goes nowhere.
   virtual void respond(Response response) = 0;

@@ -4,17 +4,17 @@ file(READ openapi.json BOOKSTORE_OPENAPI)
 configure_file(openapi_document.cc.in openapi_document.cc @ONLY)
 
 bookstore_library(NAME orchestrator LAYER 5
-  HDRS admin_json.h admin_routes.h admin_token.h answer_meter.h backends.h bearer.h book_json.h
-       book_page.h book_routes.h book_search.h checkout_route.h country_names.h country_route.h
-       course_answer.h course_request.h course_routes.h customer_door.h customer_routes.h
+  HDRS admin_json.h admin_router.h admin_routes.h admin_token.h answer_meter.h backends.h bearer.h book_json.h
+       book_page.h book_routes.h book_search.h checkout_route.h country_route.h
+       customer_door.h customer_routes.h
        database_work.h dependencies.h fixed_answer.h import_route.h key_check.h off_sale_route.h
        known_parameters.h move_listener.h openapi.h operator_door.h operator_said.h options.h policy_routes.h order_events.h
        order_follower.h order_pages.h order_route.h order_waits.h pages.h platform_watch.h
        preconditions.h problems.h recommendation_routes.h routes.h shop.h stock.h timeline_route.h
        console_routes.h cover_route.h last_known.h leader_log.h order_log.h play_route.h
-  SRCS admin_json.cc admin_routes.cc admin_token.cc answer_meter.cc backends.cc bearer.cc
-       book_json.cc book_page.cc book_routes.cc book_search.cc checkout_route.cc country_names.cc
-       country_route.cc course_answer.cc course_request.cc course_routes.cc customer_door.cc
+  SRCS admin_json.cc admin_router.cc admin_routes.cc admin_token.cc answer_meter.cc backends.cc bearer.cc
+       book_json.cc book_page.cc book_routes.cc book_search.cc checkout_route.cc
+       country_route.cc customer_door.cc
        customer_routes.cc database_work.cc dependencies.cc fixed_answer.cc
        import_route.cc key_check.cc known_parameters.cc metrics.cc move_listener.cc off_sale_route.cc openapi.cc
        operator_door.cc operator_said.cc options.cc policy_routes.cc order_events.cc order_follower.cc order_pages.cc order_route.cc order_waits.cc
@@ -26,7 +26,7 @@ bookstore_library(NAME orchestrator LAYER 5
   EXTERNAL absl threads)
 
 bookstore_test(NAME orchestrator_test DEPS checkout_fakes orchestrator
-  SRCS admin_token_test.cc bad_input_test.cc country_names_test.cc console_routes_test.cc country_route_test.cc
+  SRCS admin_router_test.cc admin_token_test.cc bad_input_test.cc console_routes_test.cc country_route_test.cc
        dependencies_test.cc last_known_test.cc openapi_test.cc operator_door_test.cc options_test.cc pages_test.cc play_route_test.cc
        preconditions_test.cc recommendation_routes_test.cc)
 
@@ -34,5 +34,5 @@ bookstore_test(NAME orchestrator_test DEPS checkout_fakes orchestrator
 bookstore_test(NAME orchestrator_api_test LABELS fast database
   DEPS orchestrator checkout_fakes postgres_test_database
   SRCS admin_routes_test.cc api_test.cc book_routes_test.cc book_search_test.cc
-       checkout_route_test.cc course_routes_test.cc customer_routes_test.cc import_route_test.cc off_sale_route_test.cc
+       checkout_route_test.cc customer_routes_test.cc import_route_test.cc off_sale_route_test.cc
        order_events_test.cc order_waits_test.cc platform_watch_test.cc policy_routes_test.cc timeline_route_test.cc)

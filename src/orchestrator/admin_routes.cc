@@ -1,5 +1,6 @@
 #include "orchestrator/admin_routes.h"
 
+#include <functional>
 #include <utility>
 
 #include "base/typed_text.h"
@@ -9,7 +10,6 @@
 #include "json/json.h"
 #include "orchestrator/admin_json.h"
 #include "orchestrator/database_work.h"
-#include "orchestrator/operator_door.h"
 #include "orchestrator/operator_said.h"
 #include "orchestrator/order_pages.h"
 #include "orchestrator/problems.h"
@@ -34,19 +34,17 @@ void answer_order(const ExchangePtr& exchange, const orders::OperatorView& view,
                   const Described& described) {
   http::Response response = http::json_response(200, operator_json(view, described));
   response.headers.set("ETag", checkout::order_etag(view.order.revision));
-  response.headers.set("Cache-Control", "no-store");
   exchange->respond(std::move(response));
 }
 
-// The order as row and executor have it now. Any thread.
-void show(const Shop& shop, const ExchangePtr& exchange, const base::OrderId& order_id) {
-  on_database(shop, exchange, [&shop, exchange, order_id] {
-    const auto view = orders::read_operator_view(shop.pool, order_id, soon(shop));
-    if (absl::IsNotFound(view.status())) return refuse(*exchange, "no_such_order");
-    if (!view.ok()) return refuse_read(*exchange, view.status());
-    answer_order(exchange, *view,
-                 shop.executor.describe_order(order_id.value, {.deadline = soon(shop)}));
-  });
+// Responds with the order's database row and its state in the executor. Blocks.
+void show_admin_order(const Shop& shop, const ExchangePtr& exchange,
+                      const base::OrderId& order_id) {
+  const auto view = orders::read_operator_view(shop.pool, order_id, soon(shop));
+  if (absl::IsNotFound(view.status())) return refuse(*exchange, "no_such_order");
+  if (!view.ok()) return refuse_read(*exchange, view.status());
+  answer_order(exchange, *view,
+               shop.executor.describe_order(order_id.value, {.deadline = soon(shop)}));
 }
 
 // Empty: the query is wrong and has been refused.
@@ -73,25 +71,20 @@ std::optional<orders::ListQuery> read_query(http::Exchange& exchange) {
   return std::nullopt;
 }
 
-void list(const Shop& shop, const ExchangePtr& exchange, orders::ListQuery query) {
-  const size_t page = query.limit++;
-  auto orders = orders::list_orders(shop.pool, query, soon(shop));
+void show_order_list(const Shop& shop, const ExchangePtr& exchange) {
+  auto query = read_query(*exchange);
+  if (!query) return;
+  const size_t page = query->limit++;
+  auto orders = orders::list_orders(shop.pool, *query, soon(shop));
   if (!orders.ok()) return refuse_read(*exchange, orders.status());
-  http::Response response =
-      http::json_response(200, order_page(*std::move(orders), page, listed_json));
-  response.headers.set("Cache-Control", "no-store");
-  exchange->respond(std::move(response));
+  exchange->respond(http::json_response(200, order_page(*std::move(orders), page, listed_json)));
 }
 
 // Every member is asked, so that one that is silent does not hide what the others know.
 void show_cluster(const Shop& shop, const ExchangePtr& exchange) {
-  on_database(shop, exchange, [&shop, exchange] {
-    const auto members = shop.executor.status({.deadline = soon(shop)});
-    http::Response response =
-        http::json_response(200, executor_client::to_json(executor_client::report_group(members)));
-    response.headers.set("Cache-Control", "no-store");
-    exchange->respond(std::move(response));
-  });
+  const auto members = shop.executor.status({.deadline = soon(shop)});
+  exchange->respond(
+      http::json_response(200, executor_client::to_json(executor_client::report_group(members))));
 }
 
 // --- Acting --------------------------------------------------------------------------------------
@@ -112,7 +105,9 @@ void answer_review(const Shop& shop, const ExchangePtr& exchange, const base::Or
   if (!verdict.ok()) return refuse(*exchange, "outcome_unknown", "Look at the order again.");
   switch (*verdict) {
     case ReviewVerdict::kDecided:
-      return show(shop, exchange, order_id);
+      on_database(shop, exchange,
+                  [&shop, exchange, order_id] { show_admin_order(shop, exchange, order_id); });
+      return;
     case ReviewVerdict::kNoSuchOrder:
       return refuse(*exchange, "no_such_order");
     case ReviewVerdict::kNotInReview:
@@ -146,7 +141,7 @@ void answer_executor(const Shop& shop, const ExchangePtr& exchange, const base::
   if (!result.ok()) return refuse(*exchange, "outcome_unknown", "Look at the order again.");
   switch (result->kind) {
     case AdminResult::Kind::kDone:
-      return show(shop, exchange, order_id);
+      return show_admin_order(shop, exchange, order_id);
     case AdminResult::Kind::kRefused:
       return refuse(*exchange, "action_refused", result->sentence,
                     {{"", result->code, result->sentence}});
@@ -161,85 +156,73 @@ using ExecutorCommand = decltype(&executor_client::Client::retry_order);
 // What the executor does with an order; 404 before it is asked about one that is none.
 void command(const Shop& shop, const ExchangePtr& exchange, const base::OrderId& order_id,
              const Said& said, std::string_view action, ExecutorCommand ask) {
-  on_database(shop, exchange, [&shop, exchange, order_id, said, action, ask] {
-    const auto order = shop.orders.read(order_id, soon(shop));
-    if (absl::IsNotFound(order.status())) return refuse(*exchange, "no_such_order");
-    if (!order.ok()) return refuse_read(*exchange, order.status());
-    const auto result = (shop.executor.*ask)(
-        order_id.value, {.deadline = soon(shop), .traceparent = exchange->request().traceparent});
-    const bool done = result.ok() && result->kind == AdminResult::Kind::kDone;
-    log_action(action, order_id, said, done ? "done" : (result.ok() ? result->code : "not_done"));
-    answer_executor(shop, exchange, order_id, result);
-  });
+  const auto order = shop.orders.read(order_id, soon(shop));
+  if (absl::IsNotFound(order.status())) return refuse(*exchange, "no_such_order");
+  if (!order.ok()) return refuse_read(*exchange, order.status());
+  const auto result = (shop.executor.*ask)(
+      order_id.value, {.deadline = soon(shop), .traceparent = exchange->request().traceparent});
+  const bool done = result.ok() && result->kind == AdminResult::Kind::kDone;
+  log_action(action, order_id, said, done ? "done" : (result.ok() ? result->code : "not_done"));
+  answer_executor(shop, exchange, order_id, result);
 }
 
 // --- Routes --------------------------------------------------------------------------------------
 
 using OrderHandler = std::function<void(const ExchangePtr&, const base::OrderId&)>;
 
-http::Handler of_order(const Shop& shop, OrderHandler handler) {
-  return for_operators(shop, [handler = std::move(handler)](const ExchangePtr& exchange) {
+http::Handler with_order_id(OrderHandler handler) {
+  return [handler = std::move(handler)](const ExchangePtr& exchange) {
     const auto order_id = base::parse_order_id(exchange->request().path_param("id"));
     if (!order_id) return refuse(*exchange, "no_such_order");
     handler(exchange, *order_id);
-  });
+  };
 }
 
 using ActionHandler = std::function<void(const ExchangePtr&, const base::OrderId&, const Said&)>;
 
-void add_action(http::Router& router, const Shop& shop, const std::string& action,
-                ActionHandler handler) {
-  router.add("POST", "/admin/v1/orders/{id}/" + action,
-             of_order(shop, [handler = std::move(handler)](const ExchangePtr& exchange,
-                                                           const base::OrderId& order_id) {
-               if (const auto said = read_said(*exchange)) handler(exchange, order_id, *said);
-             }));
+http::Handler with_action(ActionHandler handler) {
+  return with_order_id(
+      [handler = std::move(handler)](const ExchangePtr& exchange, const base::OrderId& order_id) {
+        if (const auto said = read_said(*exchange)) handler(exchange, order_id, *said);
+      });
 }
 
-void add_review(http::Router& router, const Shop& shop, const std::string& action, bool approve) {
-  add_action(
-      router, shop, action,
+http::Handler review_handler(const Shop& shop, bool approve) {
+  return with_action(
       [&shop, approve](const ExchangePtr& exchange, const base::OrderId& order_id,
                        const Said& said) { review(shop, exchange, order_id, said, approve); });
 }
 
+void retry_order(const Shop& shop, const ExchangePtr& exchange, const base::OrderId& order_id,
+                 const Said& said) {
+  command(shop, exchange, order_id, said, "retry", &executor_client::Client::retry_order);
+}
+
+void abort_order(const Shop& shop, const ExchangePtr& exchange, const base::OrderId& order_id,
+                 const Said& said) {
+  if (said.reason.empty()) {
+    return refuse(*exchange, "validation_failed", "",
+                  {{"/reason", "required", "Why the order is given up."}});
+  }
+  command(shop, exchange, order_id, said, "abort", &executor_client::Client::abort_order);
+}
+
 }  // namespace
 
-void add_admin_routes(http::Router& router, const Shop& shop, PlatformWatch& overview) {
-  if (shop.admin_token == nullptr) return;
-  router.add("GET", "/admin/v1/orders", for_operators(shop, [&shop](const ExchangePtr& exchange) {
-               const auto query = read_query(*exchange);
-               if (!query) return;
-               on_database(shop, exchange,
-                           [&shop, exchange, query = *query] { list(shop, exchange, query); });
-             }));
-  router.add("GET", "/admin/v1/orders/{id}",
-             of_order(shop, [&shop](const ExchangePtr& exchange, const base::OrderId& order_id) {
-               show(shop, exchange, order_id);
-             }));
-  router.add("GET", "/admin/v1/cluster", for_operators(shop, [&shop](const ExchangePtr& exchange) {
-               show_cluster(shop, exchange);
-             }));
-  router.add(
-      "GET", "/admin/v1/events",
-      for_operators(shop, [&overview](const ExchangePtr& exchange) { overview.stream(exchange); }),
-      {"text/event-stream"});
-  add_review(router, shop, "approve", true);
-  add_review(router, shop, "decline", false);
-  add_action(router, shop, "retry",
-             [&shop](const ExchangePtr& exchange, const base::OrderId& order_id, const Said& said) {
-               command(shop, exchange, order_id, said, "retry",
-                       &executor_client::Client::retry_order);
-             });
-  add_action(router, shop, "abort",
-             [&shop](const ExchangePtr& exchange, const base::OrderId& order_id, const Said& said) {
-               if (said.reason.empty()) {
-                 return refuse(*exchange, "validation_failed", "",
-                               {{"/reason", "required", "Why the order is given up."}});
-               }
-               command(shop, exchange, order_id, said, "abort",
-                       &executor_client::Client::abort_order);
-             });
+void add_admin_routes(AdminRouter& router, const Shop& shop, PlatformWatch& overview) {
+  router.add_blocking("GET", "/admin/v1/orders", std::bind_front(show_order_list, std::cref(shop)));
+  router.add_blocking("GET", "/admin/v1/orders/{id}",
+                      with_order_id(std::bind_front(show_admin_order, std::cref(shop))));
+  router.add_blocking("GET", "/admin/v1/cluster", std::bind_front(show_cluster, std::cref(shop)));
+  router.add("GET", "/admin/v1/events",
+             [&overview](const ExchangePtr& exchange) { overview.stream(exchange); },
+             {"text/event-stream"});
+  router.add("POST", "/admin/v1/orders/{id}/approve", review_handler(shop, /*approve=*/true));
+  router.add("POST", "/admin/v1/orders/{id}/decline", review_handler(shop, /*approve=*/false));
+  router.add_blocking("POST", "/admin/v1/orders/{id}/retry",
+                      with_action(std::bind_front(retry_order, std::cref(shop))));
+  router.add_blocking("POST", "/admin/v1/orders/{id}/abort",
+                      with_action(std::bind_front(abort_order, std::cref(shop))));
 }
 
 }  // namespace bookstore::orchestrator

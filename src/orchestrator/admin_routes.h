@@ -1,12 +1,12 @@
 #pragma once
 
-#include "http/router.h"
+#include "orchestrator/admin_router.h"
 #include "orchestrator/platform_watch.h"
 
 namespace bookstore::orchestrator {
 
-// /admin/v1/…: for operators, who show the token of the configuration. Without a token in
-// `shop` nothing is added: the paths do not exist. Every action is a log line that says who.
-void add_admin_routes(http::Router& router, const Shop& shop, PlatformWatch& overview);
+// Registers the admin routes for orders, the cluster status and the event stream. Every action on
+// an order is logged with the operator's name.
+void add_admin_routes(AdminRouter& router, const Shop& shop, PlatformWatch& overview);
 
 }  // namespace bookstore::orchestrator

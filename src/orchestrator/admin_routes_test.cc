@@ -80,7 +80,6 @@ TEST_F(AdminRoutesTest, AnOrderIsShownWithWhatMayBeDoneWithIt) {
   const auto response = ask("GET", "orders/" + order_id_);
   EXPECT_EQ(response.status, 200) << response.body;
   EXPECT_EQ(response.headers.get("ETag"), "\"2\"");
-  EXPECT_EQ(response.headers.get("Cache-Control"), "no-store");
   EXPECT_THAT(response.body, HasSubstr("ada@example.org"));
   EXPECT_EQ(actions(), json::Value({"approve", "decline"}));
 

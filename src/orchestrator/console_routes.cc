@@ -5,7 +5,6 @@
 
 #include "json/json.h"
 #include "orchestrator/database_work.h"
-#include "orchestrator/operator_door.h"
 #include "orchestrator/problems.h"
 #include "orchestrator/timeline_route.h"
 #include "resilience/policy_file.h"
@@ -24,9 +23,7 @@ template <class Items, class ToJson>
 void answer_items(http::Exchange& exchange, const Items& items, const ToJson& to_json) {
   json::Array array;
   for (const auto& item : items) array.push_back(to_json(item));
-  http::Response response = http::json_response(200, json::Object{{"items", std::move(array)}});
-  response.headers.set("Cache-Control", "no-store");
-  exchange.respond(std::move(response));
+  exchange.respond(http::json_response(200, json::Object{{"items", std::move(array)}}));
 }
 
 json::Object change_json(const rpc::BreakerReport::Change& change) {
@@ -47,19 +44,18 @@ json::Value said_json(const orders::ForcedBreakers::Words& words,
 }
 
 // `answer` runs on a database thread, for an order that there is.
-void of_order(http::Router& router, const Shop& shop, const std::string& what,
+void of_order(AdminRouter& router, const Shop& shop, const std::string& what,
               std::function<void(const ExchangePtr&, const orders::Order&)> answer) {
-  router.add("GET", "/admin/v1/orders/{id}/" + what,
-             for_operators(shop, [&shop, answer = std::move(answer)](const ExchangePtr& exchange) {
-               const auto order_id = base::parse_order_id(exchange->request().path_param("id"));
-               if (!order_id) return refuse(*exchange, "no_such_order");
-               on_database(shop, exchange, [&shop, exchange, answer, id = *order_id] {
-                 const auto order = shop.orders.read(id, shop.within(Shop::kOperatorMs));
-                 if (absl::IsNotFound(order.status())) return refuse(*exchange, "no_such_order");
-                 if (!order.ok()) return refuse_read(*exchange, order.status());
-                 answer(exchange, *order);
-               });
-             }));
+  router.add_blocking(
+      "GET", "/admin/v1/orders/{id}/" + what,
+      [&shop, answer = std::move(answer)](const ExchangePtr& exchange) {
+        const auto order_id = base::parse_order_id(exchange->request().path_param("id"));
+        if (!order_id) return refuse(*exchange, "no_such_order");
+        const auto order = shop.orders.read(*order_id, shop.within(Shop::kOperatorMs));
+        if (absl::IsNotFound(order.status())) return refuse(*exchange, "no_such_order");
+        if (!order.ok()) return refuse_read(*exchange, order.status());
+        answer(exchange, *order);
+      });
 }
 
 }  // namespace
@@ -99,7 +95,7 @@ json::Object leader_json(const LeaderLog::Change& change) {
 }
 
 json::Object log_line_json(const LogLine& line) {
-  return {{"at", line.at},
+  return {{"at", line.time},
           {"service", line.service},
           {"level", line.level},
           {"event", line.event},
@@ -114,25 +110,24 @@ json::Object attempt_json(const orders::AbandonedAttempt& attempt) {
           {"missing", std::move(told.at("missing"))}};
 }
 
-void add_console_routes(http::Router& router, const Shop& shop) {
-  if (shop.admin_token == nullptr) return;
-  router.add("GET", "/admin/v1/breakers", for_operators(shop, [&shop](const ExchangePtr& exchange) {
-               auto breakers = shop.executor.breakers();
-               for (const rpc::Client* service : shop.services) {
-                 const auto its = service->breakers();
-                 breakers.insert(breakers.end(), its.begin(), its.end());
-               }
-               const auto executors = shop.executor.execution_breakers();
-               breakers.insert(breakers.end(), executors.begin(), executors.end());
-               const base::WallMs since_ms = shop.clock.wall_ms() - kHourMs;
-               const auto words = shop.forced_breakers.words();
-               answer_items(*exchange, breakers, [&](const rpc::BreakerReport& breaker) {
-                 return breaker_json(breaker, since_ms, words);
-               });
-             }));
-  router.add("GET", "/admin/v1/leaders", for_operators(shop, [&shop](const ExchangePtr& exchange) {
-               answer_items(*exchange, shop.leaders.last_hour(), leader_json);
-             }));
+void add_console_routes(AdminRouter& router, const Shop& shop) {
+  router.add("GET", "/admin/v1/breakers", [&shop](const ExchangePtr& exchange) {
+    auto breakers = shop.executor.breakers();
+    for (const rpc::Client* service : shop.services) {
+      const auto its = service->breakers();
+      breakers.insert(breakers.end(), its.begin(), its.end());
+    }
+    const auto executors = shop.executor.execution_breakers();
+    breakers.insert(breakers.end(), executors.begin(), executors.end());
+    const base::WallMs since_ms = shop.clock.wall_ms() - kHourMs;
+    const auto words = shop.forced_breakers.words();
+    answer_items(*exchange, breakers, [&](const rpc::BreakerReport& breaker) {
+      return breaker_json(breaker, since_ms, words);
+    });
+  });
+  router.add("GET", "/admin/v1/leaders", [&shop](const ExchangePtr& exchange) {
+    answer_items(*exchange, shop.leaders.last_hour(), leader_json);
+  });
   of_order(
       router, shop, "attempts", [&shop](const ExchangePtr& exchange, const orders::Order& order) {
         const auto attempts =

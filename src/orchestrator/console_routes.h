@@ -1,7 +1,7 @@
 #pragma once
 
-#include "http/router.h"
 #include "json/json.h"
+#include "orchestrator/admin_router.h"
 #include "orchestrator/leader_log.h"
 #include "orchestrator/order_log.h"
 #include "orchestrator/shop.h"
@@ -11,8 +11,8 @@
 namespace bookstore::orchestrator {
 
 // For the operators' console: GET /admin/v1/breakers, GET /admin/v1/leaders, and of an order
-// GET …/attempts and …/log. Nothing without an operators' token.
-void add_console_routes(http::Router& router, const Shop& shop);
+// GET …/attempts and …/log.
+void add_console_routes(AdminRouter& router, const Shop& shop);
 
 // With its changes since then.
 json::Object breaker_json(const rpc::BreakerReport& breaker, base::WallMs since_ms,

@@ -114,8 +114,7 @@ TEST(ConsoleRoutes, AnOrdersLogHasItsLinesAndTheWarningsOfItsTime) {
 TEST(ConsoleRoutes, AttemptsThatCameToNothingHaveTheirOwnEvents) {
   causality::History door("orchestrator-1");
   door.local("received");
-  auto events =
-      causality::decode_bundles("orchestrator-1", causality::bundle(door.host(), door.take()));
+  auto events = causality::decode_bundles(causality::bundle(door.host(), door.take()));
   const json::Object shown = attempt_json({1, causality::make_timeline(*events)});
   EXPECT_EQ(fields(shown), described("Attempt"));
   EXPECT_EQ(shown.at("events").at(0).at("event"), "received");

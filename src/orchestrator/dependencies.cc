@@ -1,8 +1,7 @@
 #include "orchestrator/dependencies.h"
 
-#include <pthread.h>
-
 #include <algorithm>
+#include <mutex>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
@@ -88,19 +87,10 @@ Dependencies::Dependencies(std::vector<Service> services, process::Readiness& re
           /*required=*/false);
     }
   }
-  thread_ = std::thread([this] {
-    pthread_setname_np(pthread_self(), "dependencies");
-    run();
+  task_.start({.thread_name = "dependencies"}, [this](std::stop_token) {
+    for (const auto& service : services_) service->ask(clock_);
+    return kIntervalMs;
   });
-}
-
-Dependencies::~Dependencies() {
-  {
-    const std::lock_guard lock(mutex_);
-    stopping_ = true;
-  }
-  stop_.notify_all();
-  thread_.join();
 }
 
 base::Trouble spared_reason(const rpc::BreakerReport& breaker) {
@@ -187,16 +177,6 @@ base::Trouble executor_reason(executor_client::Client& executor, LeaderLog& lead
     if (of_leader && breaker.work == resilience::Work::kCheckout) return spared_reason(breaker);
   }
   return {};
-}
-
-void Dependencies::run() {
-  std::unique_lock lock(mutex_);
-  while (!stopping_) {
-    lock.unlock();
-    for (const auto& service : services_) service->ask(clock_);
-    lock.lock();
-    stop_.wait_for(lock, std::chrono::milliseconds(kIntervalMs), [this] { return stopping_; });
-  }
 }
 
 }  // namespace bookstore::orchestrator

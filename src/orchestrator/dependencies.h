@@ -1,16 +1,14 @@
 #pragma once
 
-#include <condition_variable>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <string_view>
-#include <thread>
 #include <vector>
 
 #include "base/clock.h"
 #include "base/deadline.h"
+#include "base/periodic_task.h"
 #include "base/trouble.h"
 #include "executor_client/client.h"
 #include "orchestrator/leader_log.h"
@@ -47,20 +45,15 @@ class Dependencies {
   // Reports to `readiness`, which outlives this; so does `clock`.
   Dependencies(std::vector<Service> services, process::Readiness& readiness,
                const base::Clock& clock);
-  ~Dependencies();
   Dependencies(const Dependencies&) = delete;
   Dependencies& operator=(const Dependencies&) = delete;
 
  private:
   struct Probed;
-  void run();
 
   const base::Clock& clock_;
   std::vector<std::shared_ptr<Probed>> services_;
-  std::mutex mutex_;  // guards stopping_
-  std::condition_variable stop_;
-  bool stopping_ = false;
-  std::thread thread_;
+  base::PeriodicTask task_;
 };
 
 // Why orders are not even sent to this service now, for whom it may look well: our breaker is open.

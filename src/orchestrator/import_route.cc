@@ -129,29 +129,25 @@ void import(const Shop& shop, const ExchangePtr& exchange, const catalogue::Impo
                     {"recounted", std::to_string(report->recounts.size())},
                     {"refused", std::to_string(report->bad.size())}});
   }
-  http::Response response =
-      http::json_response(200, report_json(*report, rule.check, decoded.remark));
-  response.headers.set("Cache-Control", "no-store");
-  exchange->respond(std::move(response));
+  exchange->respond(http::json_response(200, report_json(*report, rule.check, decoded.remark)));
 }
 
 }  // namespace
 
-void add_import_route(http::Router& router, const Shop& shop) {
-  if (shop.admin_token == nullptr) return;
-  router.add("POST", kPath,
-             for_operators(shop, [&shop, taken = std::make_shared<std::atomic<bool>>(false)](
-                                     const ExchangePtr& exchange) {
-               const auto rule = read_rule(shop, *exchange);
-               if (!rule) return;
-               auto turn = Turn::take(taken);
-               if (turn == nullptr) {
-                 return refuse(*exchange, "overloaded", "Another table is being imported.");
-               }
-               on_database(shop, exchange, [&shop, exchange, rule = *rule, turn = std::move(turn)] {
-                 import(shop, exchange, rule, *turn);
-               });
-             }));
+void add_import_route(AdminRouter& router, const Shop& shop) {
+  router.add(
+      "POST", kPath,
+      [&shop, taken = std::make_shared<std::atomic<bool>>(false)](const ExchangePtr& exchange) {
+        const auto rule = read_rule(shop, *exchange);
+        if (!rule) return;
+        auto turn = Turn::take(taken);
+        if (turn == nullptr) {
+          return refuse(*exchange, "overloaded", "Another table is being imported.");
+        }
+        on_database(shop, exchange, [&shop, exchange, rule = *rule, turn = std::move(turn)] {
+          import(shop, exchange, rule, *turn);
+        });
+      });
 }
 
 http::BodyRule import_body_rule(const Shop& shop) {

@@ -1,10 +1,7 @@
 #include "orchestrator/move_listener.h"
 
-#include <pthread.h>
-
 #include <algorithm>
 #include <array>
-#include <chrono>
 
 #include "base/status.h"
 
@@ -30,50 +27,26 @@ bool card_was_refused(std::string_view reason) {
 
 MoveListener::MoveListener(std::string conninfo, OrderWaits& waits, checkout::Runner& runner,
                            const base::Clock& clock)
-    : conninfo_(std::move(conninfo)),
-      waits_(waits),
-      runner_(runner),
-      clock_(clock),
-      thread_([this] {
-        pthread_setname_np(pthread_self(), "order-moves");
-        run();
-      }) {}
-
-MoveListener::~MoveListener() {
-  {
-    const std::lock_guard lock(mutex_);
-    stopping_ = true;
-    if (listener_) listener_->interrupt();
-  }
-  wake_.notify_all();
-  thread_.join();
+    : conninfo_(std::move(conninfo)), waits_(waits), runner_(runner), clock_(clock) {
+  task_.start({.thread_name = "order-moves"}, [this](std::stop_token stop) {
+    listen(stop).IgnoreError();  // postgres::Listener logs connection errors.
+    return kPauseMs;
+  });
 }
 
-void MoveListener::run() {
-  do {
-    absl::Status status = listen();
-    while (status.ok()) status = hear();
-    if (absl::IsCancelled(status)) return;  // else the listener has said it
-  } while (pause());
-}
-
-absl::Status MoveListener::listen() {
+absl::Status MoveListener::listen(const std::stop_token& stop) {
   BOOKSTORE_ASSIGN_OR_RETURN(auto listener,
                              postgres::Listener::open(conninfo_, {kChannel}, clock_,
                                                       base::Deadline::after(clock_, kOpenMs)));
-  {
-    const std::lock_guard lock(mutex_);
-    if (stopping_) return absl::CancelledError("the process ends");
-    listener_ = std::move(listener);
-  }
+  if (stop.stop_requested()) return absl::OkStatus();
+  const std::stop_callback interrupt(stop, [&] { listener->interrupt(); });
   waits_.all_may_have_moved();
-  return absl::OkStatus();
+  for (;;) BOOKSTORE_RETURN_IF_ERROR(hear(*listener));
 }
 
-// The listener is replaced by this thread alone, so it is used outside the lock.
-absl::Status MoveListener::hear() {
+absl::Status MoveListener::hear(postgres::Listener& listener) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto moved,
-                             listener_->wait(base::Deadline::after(clock_, kListenMs)));
+                             listener.wait(base::Deadline::after(clock_, kListenMs)));
   if (!moved) return absl::OkStatus();
   // The order's id and, where the executor ended it, why.
   const std::string& news = moved->payload;
@@ -84,11 +57,6 @@ absl::Status MoveListener::hear() {
     runner_.report_decline(order_id);
   }
   return absl::OkStatus();
-}
-
-bool MoveListener::pause() {
-  std::unique_lock lock(mutex_);
-  return !wake_.wait_for(lock, std::chrono::milliseconds(kPauseMs), [this] { return stopping_; });
 }
 
 }  // namespace bookstore::orchestrator

@@ -1,13 +1,10 @@
 #pragma once
 
-#include <condition_variable>
-#include <memory>
-#include <mutex>
 #include <string>
 #include <string_view>
-#include <thread>
 
 #include "base/clock.h"
+#include "base/periodic_task.h"
 #include "checkout/runner.h"
 #include "orchestrator/order_waits.h"
 #include "postgres/listener.h"
@@ -22,26 +19,19 @@ class MoveListener {
   // `waits`, `runner` and `clock` outlive this.
   MoveListener(std::string conninfo, OrderWaits& waits, checkout::Runner& runner,
                const base::Clock& clock);
-  ~MoveListener();
   MoveListener(const MoveListener&) = delete;
   MoveListener& operator=(const MoveListener&) = delete;
 
  private:
-  void run();
-  absl::Status listen();
-  absl::Status hear();
-  // False: this ends.
-  bool pause();
+  // Dispatches notifications until the connection fails or a stop is requested.
+  absl::Status listen(const std::stop_token& stop);
+  absl::Status hear(postgres::Listener& listener);
 
   const std::string conninfo_;
   OrderWaits& waits_;
   checkout::Runner& runner_;
   const base::Clock& clock_;
-  std::mutex mutex_;  // guards what follows
-  std::condition_variable wake_;
-  bool stopping_ = false;
-  std::unique_ptr<postgres::Listener> listener_;
-  std::thread thread_;
+  base::PeriodicTask task_;
 };
 
 // True for an order's reason that says its card was refused.

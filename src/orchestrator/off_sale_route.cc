@@ -2,7 +2,6 @@
 
 #include "catalogue/import.h"
 #include "orchestrator/database_work.h"
-#include "orchestrator/operator_door.h"
 #include "orchestrator/problems.h"
 #include "telemetry/log.h"
 
@@ -18,17 +17,15 @@ void take_off_sale(const Shop& shop, http::Exchange& exchange) {
   if (!*removed) return refuse(exchange, "no_such_book");
   telemetry::log(telemetry::Level::kInfo, "operator_action",
                  {{"action", "off_sale"}, {"book_id", book_id}});
-  exchange.respond({204, {{"Cache-Control", "no-store"}}, ""});
+  exchange.respond({.status = 204});
 }
 
 }  // namespace
 
-void add_off_sale_route(http::Router& router, const Shop& shop) {
-  if (shop.admin_token == nullptr) return;
-  router.add("DELETE", "/admin/v1/books/{id}",
-             for_operators(shop, [&shop](const std::shared_ptr<http::Exchange>& exchange) {
-               on_database(shop, exchange, [&shop, exchange] { take_off_sale(shop, *exchange); });
-             }));
+void add_off_sale_route(AdminRouter& router, const Shop& shop) {
+  router.add_blocking(
+      "DELETE", "/admin/v1/books/{id}",
+      [&shop](const std::shared_ptr<http::Exchange>& exchange) { take_off_sale(shop, *exchange); });
 }
 
 }  // namespace bookstore::orchestrator

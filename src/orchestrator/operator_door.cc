@@ -53,8 +53,7 @@ std::string cookie(const http::Request& request, const AdminToken& token, const 
 }
 
 void answer_with_cookie(http::Exchange& exchange, std::string cookie) {
-  exchange.respond({.status = 204,
-                    .headers = {{"Set-Cookie", std::move(cookie)}, {"Cache-Control", "no-store"}}});
+  exchange.respond({.status = 204, .headers = {{"Set-Cookie", std::move(cookie)}}});
 }
 
 }  // namespace
@@ -66,39 +65,40 @@ bool is_operator(const Shop& shop, const http::Request& request) {
          (verdict == Verdict::kMissing && is_signed_in(request, shop));
 }
 
-http::Handler for_operators(const Shop& shop, http::Handler handler) {
-  return [&shop, handler = std::move(handler)](const ExchangePtr& exchange) {
-    const http::Request& request = exchange->request();
-    const Verdict verdict = shop.admin_token->judge(request.header("Authorization"));
-    if (verdict == Verdict::kWelcome) return handler(exchange);
-    if (verdict == Verdict::kWrong || !is_signed_in(request, shop)) {
-      return refuse_stranger(*exchange, verdict);
-    }
-    if (!changes_nothing(request) && request.header(kConsoleHeader).empty()) {
-      return refuse(*exchange, "console_header_missing");
-    }
-    handler(exchange);
-  };
+bool authenticate_admin_token(const Shop& shop, http::Exchange& exchange) {
+  const Verdict verdict = shop.admin_token->judge(exchange.request().header("Authorization"));
+  if (verdict != Verdict::kWelcome) refuse_stranger(exchange, verdict);
+  return verdict == Verdict::kWelcome;
 }
 
-void add_session_routes(http::Router& router, const Shop& shop) {
-  if (shop.admin_token == nullptr) return;
+bool authenticate_operator(const Shop& shop, http::Exchange& exchange) {
+  const http::Request& request = exchange.request();
+  const Verdict verdict = shop.admin_token->judge(request.header("Authorization"));
+  if (verdict == Verdict::kWelcome) return true;
+  if (verdict == Verdict::kWrong || !is_signed_in(request, shop)) {
+    refuse_stranger(exchange, verdict);
+    return false;
+  }
+  if (!changes_nothing(request) && request.header(kConsoleHeader).empty()) {
+    refuse(exchange, "console_header_missing");
+    return false;
+  }
+  return true;
+}
+
+void add_session_routes(AdminRouter& router, const Shop& shop) {
   // The token itself is needed: a session that prolonged itself would never end.
-  router.add("POST", "/admin/v1/session", [&shop](const ExchangePtr& exchange) {
+  router.add_token_only("POST", "/admin/v1/session", [&shop](const ExchangePtr& exchange) {
     const http::Request& request = exchange->request();
     const AdminToken& token = *shop.admin_token;
-    const Verdict verdict = token.judge(request.header("Authorization"));
-    if (verdict != Verdict::kWelcome) return refuse_stranger(*exchange, verdict);
     answer_with_cookie(*exchange, cookie(request, token, token.begin_session(shop.clock.wall_ms()),
                                          kSessionMs / 1'000));
   });
-  router.add("GET", "/admin/v1/session", for_operators(shop, [](const ExchangePtr& exchange) {
-               exchange->respond({.status = 204, .headers = {{"Cache-Control", "no-store"}}});
-             }));
-  router.add("DELETE", "/admin/v1/session",
-             for_operators(shop, [&shop](const ExchangePtr& exchange) {
-               answer_with_cookie(*exchange, cookie(exchange->request(), *shop.admin_token, "", 0));
-             }));
+  router.add("GET", "/admin/v1/session",
+             [](const ExchangePtr& exchange) { exchange->respond({.status = 204}); });
+  router.add("DELETE", "/admin/v1/session", [&shop](const ExchangePtr& exchange) {
+    answer_with_cookie(*exchange, cookie(exchange->request(), *shop.admin_token, "", 0));
+  });
 }
 
 }  // namespace bookstore::orchestrator

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "http/router.h"
+#include "orchestrator/admin_router.h"
 #include "orchestrator/shop.h"
 
 namespace bookstore::orchestrator {
@@ -10,13 +11,18 @@ namespace bookstore::orchestrator {
 // is not enough, because every port of a host is the same site.
 inline constexpr char kConsoleHeader[] = "Bookstore-Console";
 
-// `handler` for those who show the operators' token, or the session that it was exchanged for.
-http::Handler for_operators(const Shop& shop, http::Handler handler);
+// Returns true if the request has the admin token or a valid session cookie. With a cookie, methods
+// other than GET and HEAD also need kConsoleHeader. Otherwise responds with 401 (no credentials) or
+// 403 and returns false. `shop.admin_token` must not be null. Thread-safe.
+[[nodiscard]] bool authenticate_operator(const Shop& shop, http::Exchange& exchange);
 
-// Whether the request comes from one of them: what it changes is another question.
+// Like authenticate_operator(), but does not accept a session cookie.
+[[nodiscard]] bool authenticate_admin_token(const Shop& shop, http::Exchange& exchange);
+
+// Returns true if the request has the admin token or a valid session cookie. Sends no response.
 bool is_operator(const Shop& shop, const http::Request& request);
 
 // The console's way in: the token is shown once, a cookie stands for it afterwards.
-void add_session_routes(http::Router& router, const Shop& shop);
+void add_session_routes(AdminRouter& router, const Shop& shop);
 
 }  // namespace bookstore::orchestrator

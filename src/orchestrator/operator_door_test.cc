@@ -21,8 +21,9 @@ class OperatorDoor : public ::testing::Test {
       ++done_;
       exchange->respond({.status = 200});
     };
-    router_.add("GET", "/admin/v1/thing", for_operators(platform_.backends.shop, done));
-    router_.add("POST", "/admin/v1/thing", for_operators(platform_.backends.shop, done));
+    AdminRouter admin(router_, platform_.backends.shop);
+    admin.add("GET", "/admin/v1/thing", done);
+    admin.add("POST", "/admin/v1/thing", done);
   }
   http::Response send(const std::string& method, const std::string& path, http::Headers headers) {
     return serve(router_, {.method = method, .path = path, .headers = std::move(headers)})

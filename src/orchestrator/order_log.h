@@ -1,19 +1,15 @@
 #pragma once
 
 #include <filesystem>
-#include <string>
 #include <vector>
 
 #include "base/clock.h"
 #include "base/ids.h"
+#include "telemetry/log_parser.h"
 
 namespace bookstore::orchestrator {
 
-// A line of a service's log, as telemetry/log.h writes it.
-struct LogLine {
-  std::string at, service, level, event;
-  std::string text;  // all else: "method=Prepare ms=12"
-};
+using telemetry::LogLine;
 
 // What the services of this machine logged about one order, and the warnings of its time that name
 // none: oldest first, the latest kLogLinesMax. Reads up to two files of 8 MiB a service.

@@ -1,9 +1,6 @@
 #include "orchestrator/order_waits.h"
 
-#include <pthread.h>
-
 #include <algorithm>
-#include <chrono>
 #include <vector>
 
 #include "checkout/answer.h"
@@ -70,15 +67,13 @@ http::Response order_response(const http::Request& request, const orders::Order&
                      {200, {{"Content-Type", "application/json"}}, checkout::order_body(order)});
 }
 
-OrderWaits::OrderWaits(const OrderFollower::Source& source)
-    : source_(source), thread_([this] {
-        pthread_setname_np(pthread_self(), "order-waits");
-        run();
-      }) {}
+OrderWaits::OrderWaits(const OrderFollower::Source& source) : source_(source) {
+  task_.start({.thread_name = "order-waits"}, [this](std::stop_token) { return serve_next_due(); });
+}
 
 OrderWaits::~OrderWaits() {
   stop();
-  thread_.join();
+  task_.stop();
   std::unique_lock lock(mutex_);
   changed_.wait(lock, [this] { return followers_.empty(); });
 }
@@ -98,7 +93,7 @@ void OrderWaits::begin(FollowerPtr follower) {
   bool waits;
   {
     const std::lock_guard lock(mutex_);
-    waits = !stopping_ && followers_.size() < kWaitingMax;
+    waits = !task_.stop_requested() && followers_.size() < kWaitingMax;
     followers_.emplace(follower->order_id().value, follower);
     if (waits) wake_locked(follower->due_ms(), follower);
   }
@@ -113,7 +108,7 @@ void OrderWaits::ended(const OrderFollower& follower) {
       std::find_if(begin, end, [&](const auto& each) { return each.second.get() == &follower; });
   wakes_.erase({follower.due_ms(), found->second});
   kept = followers_.extract(found);
-  if (stopping_) changed_.notify_all();
+  if (task_.stop_requested()) changed_.notify_all();
 }
 
 void OrderWaits::look_later(FollowerPtr follower) {
@@ -123,35 +118,28 @@ void OrderWaits::look_later(FollowerPtr follower) {
 
 void OrderWaits::wake_locked(base::SteadyMs at_ms, FollowerPtr follower) {
   wakes_.emplace(at_ms, std::move(follower));
-  if (at_ms < sleeps_until_ms_) changed_.notify_all();
+  task_.wake(at_ms - source_.clock.steady_ms());
 }
 
-void OrderWaits::run() {
+// Serves the earliest timer if it is due. Returns the delay until the next call.
+base::DurationMs OrderWaits::serve_next_due() {
   std::unique_lock lock(mutex_);
-  while (!stopping_) {
-    const base::SteadyMs now_ms = source_.clock.steady_ms();
-    sleeps_until_ms_ = wakes_.empty() ? OrderFollower::kNever : wakes_.begin()->first;
-    if (sleeps_until_ms_ == OrderFollower::kNever) {
-      changed_.wait(lock);
-    } else if (sleeps_until_ms_ > now_ms) {
-      changed_.wait_for(lock, std::chrono::milliseconds(sleeps_until_ms_ - now_ms));
-    } else {
-      const FollowerPtr follower = std::move(wakes_.extract(wakes_.begin()).value().second);
-      lock.unlock();
-      follower->due_ms() > now_ms ? follower->look() : follower->end();
-      lock.lock();
-    }
-  }
+  if (wakes_.empty()) return base::PeriodicTask::kNever;
+  const base::SteadyMs now_ms = source_.clock.steady_ms();
+  if (wakes_.begin()->first > now_ms) return wakes_.begin()->first - now_ms;
+  const FollowerPtr follower = std::move(wakes_.extract(wakes_.begin()).value().second);
+  lock.unlock();
+  follower->due_ms() > now_ms ? follower->look() : follower->end();
+  return 0;
 }
 
 void OrderWaits::stop() {
+  task_.request_stop();
   std::multimap<std::string, FollowerPtr> waiting;
   {
     const std::lock_guard lock(mutex_);
-    stopping_ = true;
     waiting = followers_;
   }
-  changed_.notify_all();
   for (const auto& [order_id, follower] : waiting) follower->end();
 }
 

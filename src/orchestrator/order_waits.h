@@ -6,9 +6,9 @@
 #include <mutex>
 #include <set>
 #include <string>
-#include <thread>
 #include <utility>
 
+#include "base/periodic_task.h"
 #include "http/router.h"
 #include "orchestrator/order_follower.h"
 
@@ -48,16 +48,14 @@ class OrderWaits final : private OrderFollower::Keeper {
   void ended(const OrderFollower& follower) override;
   void look_later(FollowerPtr follower) override;
   void wake_locked(base::SteadyMs at_ms, FollowerPtr follower);
-  void run();
+  base::DurationMs serve_next_due();
 
   const OrderFollower::Source source_;
-  mutable std::mutex mutex_;  // guards what follows but thread_
+  mutable std::mutex mutex_;  // guards what follows but task_
   std::condition_variable changed_;
   std::multimap<std::string, FollowerPtr> followers_;       // by order
   std::set<std::pair<base::SteadyMs, FollowerPtr>> wakes_;  // when to wake whom
-  base::SteadyMs sleeps_until_ms_ = 0;                      // the thread
-  bool stopping_ = false;
-  std::thread thread_;
+  base::PeriodicTask task_;
 };
 
 // The order, or 304 when the client has it.

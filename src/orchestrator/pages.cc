@@ -1,13 +1,13 @@
 #include "orchestrator/pages.h"
 
 #include <algorithm>
-#include <fstream>
 #include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "base/file.h"
 #include "base/status.h"
 #include "json/json.h"
 #include "orchestrator/fixed_answer.h"
@@ -37,22 +37,6 @@ struct PageList {
 
 absl::Status wrong(const std::filesystem::path& folder, const std::string& what) {
   return absl::InvalidArgumentError(absl::StrCat((folder / kRoutesFile).string(), ": ", what));
-}
-
-absl::StatusOr<std::string> read_whole(const std::filesystem::path& path) {
-  std::error_code error;
-  const auto size = std::filesystem::file_size(path, error);
-  if (error) return absl::NotFoundError(absl::StrCat(path.string(), ": ", error.message()));
-  if (size > kFileBytesMax) {
-    return absl::InvalidArgumentError(
-        absl::StrCat(path.string(), " is larger than ", kFileBytesMax >> 20, " MiB"));
-  }
-  std::string bytes(size, '\0');
-  std::ifstream file(path, std::ios::binary);
-  if (!file.read(bytes.data(), static_cast<std::streamsize>(size))) {
-    return absl::UnavailableError(absl::StrCat(path.string(), " cannot be read"));
-  }
-  return bytes;
 }
 
 // Names of this folder and those below: letters, digits, "._-", never beginning with a dot.
@@ -114,7 +98,8 @@ absl::StatusOr<http::Headers> read_headers(const std::filesystem::path& folder,
 }
 
 absl::StatusOr<PageList> read_page_list(const std::filesystem::path& folder) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const std::string text, read_whole(folder / kRoutesFile));
+  BOOKSTORE_ASSIGN_OR_RETURN(const std::string text,
+                             base::read_file(folder / kRoutesFile, kFileBytesMax));
   const auto parsed = json::parse(text, {.bytes_max = kFileBytesMax});
   if (!parsed.ok()) return wrong(folder, base::str(parsed.status().message()));
   const json::Value* routes =
@@ -150,7 +135,8 @@ absl::Status add_pages(http::Router& router, const std::filesystem::path& folder
       if (other.method == "GET" && other.pattern == route.path)
         return wrong(folder, route.path + " is served already");
     }
-    BOOKSTORE_ASSIGN_OR_RETURN(std::string bytes, read_whole(folder / route.file));
+    BOOKSTORE_ASSIGN_OR_RETURN(std::string bytes,
+                               base::read_file(folder / route.file, kFileBytesMax));
     if (bytes.size() > bytes_left)
       return wrong(folder, absl::StrCat("its files have more than ", kAllBytesMax >> 20, " MiB"));
     bytes_left -= bytes.size();

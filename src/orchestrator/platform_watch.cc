@@ -1,7 +1,5 @@
 #include "orchestrator/platform_watch.h"
 
-#include <pthread.h>
-
 #include <algorithm>
 #include <utility>
 
@@ -103,28 +101,25 @@ json::Object second_json(const AnswerMeter::Count& answers,
 }  // namespace
 
 PlatformWatch::PlatformWatch(const Shop& shop, const process::Readiness& readiness)
-    : shop_(shop), readiness_(readiness), thread_([this] {
-        pthread_setname_np(pthread_self(), "platform-watch");
-        run();
-      }) {}
+    : shop_(shop), readiness_(readiness) {
+  task_.start({.thread_name = "platform-watch"}, [this](std::stop_token) { return poll(); });
+}
 
 PlatformWatch::~PlatformWatch() {
   stop();
-  thread_.join();
 }
 
 void PlatformWatch::stream(const std::shared_ptr<http::Exchange>& exchange) {
   {
     const std::lock_guard lock(mutex_);
-    if (stopping_ || viewers_.size() >= kViewersMax) return refuse(*exchange, "overloaded");
+    if (task_.stop_requested() || viewers_.size() >= kViewersMax)
+      return refuse(*exchange, "overloaded");
     exchange->begin({200,
-                     {{"Content-Type", "text/event-stream"},
-                      {"Cache-Control", "no-store"},
-                      {"X-Accel-Buffering", "no"}},
+                     {{"Content-Type", "text/event-stream"}, {"X-Accel-Buffering", "no"}},
                      "retry: 1000\n\n" + history()});
     viewers_.insert(exchange);
+    if (idle_) task_.wake();
   }
-  changed_.notify_all();
   exchange->on_close([this, gone = exchange.get()] { forget(gone); });
 }
 
@@ -134,13 +129,12 @@ void PlatformWatch::forget(const http::Exchange* exchange) {
 }
 
 void PlatformWatch::stop() {
+  task_.request_stop();
   Viewers viewers;
   {
     const std::lock_guard lock(mutex_);
-    stopping_ = true;
     viewers.swap(viewers_);
   }
-  changed_.notify_all();
   for (const auto& viewer : viewers) viewer->finish();
 }
 
@@ -149,35 +143,28 @@ size_t PlatformWatch::viewers() const {
   return viewers_.size();
 }
 
-void PlatformWatch::run() {
-  base::SteadyMs second_ms = 0;  // when the next one is full; 0: nobody looked until now
+// Samples the platform's status and sends it to the viewers. Returns the delay until the next call.
+base::DurationMs PlatformWatch::poll() {
   std::unique_lock lock(mutex_);
-  while (!stopping_) {
-    if (viewers_.empty()) {
-      second_ms = 0;
-      shape_.clear();  // whoever comes next hears at once how things stand
-      changed_.wait_for(lock, std::chrono::milliseconds(kUnwatchedMs),
-                        [this] { return stopping_ || !viewers_.empty(); });
-      if (stopping_) return;
-    }
-    const base::SteadyMs now_ms = shop_.clock.steady_ms();
-    const bool is_full = now_ms >= second_ms;
-    if (is_full) second_ms = std::max(second_ms + kSecondMs, now_ms + kSecondMs / 2);
-    lock.unlock();
-    std::string events = look(is_full);
-    lock.lock();
-    if (!events.empty()) {
-      const Viewers viewers = viewers_;
-      keep(events);
-      lock.unlock();
-      for (const auto& viewer : viewers) viewer->send(events);
-      lock.lock();
-    }
-    if (viewers_.empty()) continue;
-    const base::SteadyMs next_ms = now_ms + kLookMs;
-    changed_.wait_for(lock, std::chrono::milliseconds(next_ms - shop_.clock.steady_ms()),
-                      [this] { return stopping_; });
+  idle_ = viewers_.empty() && !idle_;
+  if (idle_) {
+    second_ms_ = 0;
+    shape_.clear();  // The next viewer receives the full status immediately.
+    return kUnwatchedMs;
   }
+  lock.unlock();
+  const base::SteadyMs now_ms = shop_.clock.steady_ms();
+  const bool is_full = now_ms >= second_ms_;
+  if (is_full) second_ms_ = std::max(second_ms_ + kSecondMs, now_ms + kSecondMs / 2);
+  const std::string events = look(is_full);
+  lock.lock();
+  const Viewers viewers = viewers_;
+  if (!events.empty()) keep(events);
+  lock.unlock();
+  if (!events.empty()) {
+    for (const auto& viewer : viewers) viewer->send(events);
+  }
+  return viewers.empty() ? 0 : now_ms + kLookMs - shop_.clock.steady_ms();
 }
 
 // Empty: all are as they were.

@@ -1,13 +1,12 @@
 #pragma once
 
-#include <condition_variable>
 #include <deque>
 #include <memory>
 #include <mutex>
 #include <set>
 #include <string>
-#include <thread>
 
+#include "base/periodic_task.h"
 #include "http/router.h"
 #include "orchestrator/shop.h"
 #include "process/readiness.h"
@@ -43,7 +42,7 @@ class PlatformWatch {
     std::string events;
   };
 
-  void run();
+  base::DurationMs poll();
   std::string look(bool with_orders);
   void keep(std::string events);
   std::string history();
@@ -51,13 +50,13 @@ class PlatformWatch {
 
   const Shop& shop_;
   const process::Readiness& readiness_;
-  std::string shape_;         // who was there at the last look; the thread's own
-  mutable std::mutex mutex_;  // guards what follows but thread_
-  std::condition_variable changed_;
+  base::SteadyMs second_ms_ = 0;  // When the next `second` event is due. Used only by task_.
+  std::string shape_;             // who was there at the last look; the thread's own
+  mutable std::mutex mutex_;      // guards what follows but task_
   Viewers viewers_;
   std::deque<Kept> kept_;
-  bool stopping_ = false;
-  std::thread thread_;
+  bool idle_ = false;  // True while task_ waits for the first viewer.
+  base::PeriodicTask task_;
 };
 
 }  // namespace bookstore::orchestrator

@@ -7,7 +7,6 @@
 #include "base/worker_pool.h"
 #include "http/client.h"
 #include "json/json.h"
-#include "orchestrator/operator_door.h"
 #include "orchestrator/preconditions.h"
 #include "orchestrator/problems.h"
 #include "telemetry/log.h"
@@ -52,9 +51,7 @@ class Supervisor {
   static void pass_on(http::Exchange& exchange, const http::Response& answer) {
     if (answer.status == 200) {
       return exchange.respond(
-          {.status = 200,
-           .headers = {{"Content-Type", "application/json"}, {"Cache-Control", "no-store"}},
-           .body = answer.body});
+          {.status = 200, .headers = {{"Content-Type", "application/json"}}, .body = answer.body});
     }
     const auto problem = json::parse(answer.body);
     const json::Value* detail = problem.ok() && problem->is_object()
@@ -72,26 +69,25 @@ class Supervisor {
 
 }  // namespace
 
-void add_play_route(http::Router& router, const Shop& shop) {
-  if (shop.admin_token == nullptr) return;
+void add_play_route(AdminRouter& router, const Shop& shop) {
   const auto supervisor =
       shop.play.empty() ? nullptr : std::make_shared<Supervisor>(shop.play, shop.clock);
-  router.add("GET", kPlayPath, for_operators(shop, [supervisor](const ExchangePtr& exchange) {
-               if (!supervisor) return refuse(*exchange, "not_for_breaking", kNotForBreaking);
-               supervisor->ask(exchange, "");
-             }));
-  router.add("POST", kPlayPath, for_operators(shop, [supervisor](const ExchangePtr& exchange) {
-               if (!supervisor) return refuse(*exchange, "not_for_breaking", kNotForBreaking);
-               if (!is_json_body(exchange->request())) {
-                 return refuse(*exchange, "unsupported_media_type");
-               }
-               const std::string body = exchange->take_body();
-               const auto parsed = json::parse(body);
-               if (!parsed.ok()) return refuse(*exchange, "malformed_json");
-               telemetry::log(telemetry::Level::kInfo, "operator_action",
-                              {{"action", "play"}, {"asked", json::write(*parsed)}});
-               supervisor->ask(exchange, body);
-             }));
+  router.add("GET", kPlayPath, [supervisor](const ExchangePtr& exchange) {
+    if (!supervisor) return refuse(*exchange, "not_for_breaking", kNotForBreaking);
+    supervisor->ask(exchange, "");
+  });
+  router.add("POST", kPlayPath, [supervisor](const ExchangePtr& exchange) {
+    if (!supervisor) return refuse(*exchange, "not_for_breaking", kNotForBreaking);
+    if (!is_json_body(exchange->request())) {
+      return refuse(*exchange, "unsupported_media_type");
+    }
+    const std::string body = exchange->take_body();
+    const auto parsed = json::parse(body);
+    if (!parsed.ok()) return refuse(*exchange, "malformed_json");
+    telemetry::log(telemetry::Level::kInfo, "operator_action",
+                   {{"action", "play"}, {"asked", json::write(*parsed)}});
+    supervisor->ask(exchange, body);
+  });
 }
 
 }  // namespace bookstore::orchestrator

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "http/router.h"
+#include "orchestrator/admin_router.h"
 #include "orchestrator/shop.h"
 
 namespace bookstore::orchestrator {
@@ -8,6 +8,6 @@ namespace bookstore::orchestrator {
 // /admin/v1/play: who keeps a platform that was started for it (`up --play`) may break its
 // processes. The supervisor owns them, so it is asked at `shop.play` ("SECRET@127.0.0.1:PORT");
 // without one every operator is refused, with the reason.
-void add_play_route(http::Router& router, const Shop& shop);
+void add_play_route(AdminRouter& router, const Shop& shop);
 
 }  // namespace bookstore::orchestrator

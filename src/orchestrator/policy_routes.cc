@@ -8,8 +8,6 @@
 #include <utility>
 
 #include "json/json.h"
-#include "orchestrator/database_work.h"
-#include "orchestrator/operator_door.h"
 #include "orchestrator/operator_said.h"
 #include "orchestrator/problems.h"
 #include "resilience/policy_file.h"
@@ -29,9 +27,7 @@ constexpr std::chrono::milliseconds kAskLeaderAgain{50};
 constexpr base::DurationMs kHangsMs = 1'000;
 
 void show_policy(http::Exchange& exchange, int status, const PolicyInForce& policies) {
-  http::Response response = http::json_response(status, policy_json(policies));
-  response.headers.set("Cache-Control", "no-store");
-  exchange.respond(std::move(response));
+  exchange.respond(http::json_response(status, policy_json(policies)));
 }
 
 std::optional<FailurePolicy::Target> target_of(const http::Request& request,
@@ -115,9 +111,7 @@ void set_breaker(const Shop& shop, const ExchangePtr& exchange) {
     return refuse(*exchange, "no_such_breaker", breaker_choices(*shop.policies));
   const auto said = read_said(*exchange);
   if (!said) return;
-  on_database(shop, exchange, [&shop, exchange, target, mode, said] {
-    store_word(shop, *exchange, *target, {*mode, said->by, said->reason});
-  });
+  store_word(shop, *exchange, *target, {*mode, said->by, said->reason});
 }
 
 }  // namespace
@@ -135,14 +129,11 @@ json::Object policy_json(const PolicyInForce& policies) {
           {"refused_file", complaint.empty() ? json::Value(nullptr) : json::Value(complaint)}};
 }
 
-void add_policy_routes(http::Router& router, const Shop& shop) {
-  if (shop.admin_token == nullptr) return;
-  router.add("GET", "/admin/v1/policy", for_operators(shop, [&shop](const ExchangePtr& exchange) {
-               show_policy(*exchange, 200, *shop.policies);
-             }));
-  router.add(
-      "POST", "/admin/v1/breakers/{target}/{work}/{mode}",
-      for_operators(shop, [&shop](const ExchangePtr& exchange) { set_breaker(shop, exchange); }));
+void add_policy_routes(AdminRouter& router, const Shop& shop) {
+  router.add("GET", "/admin/v1/policy",
+             [&shop](const ExchangePtr& exchange) { show_policy(*exchange, 200, *shop.policies); });
+  router.add_blocking("POST", "/admin/v1/breakers/{target}/{work}/{mode}",
+                      [&shop](const ExchangePtr& exchange) { set_breaker(shop, exchange); });
 }
 
 }  // namespace bookstore::orchestrator

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "http/router.h"
 #include "json/json.h"
+#include "orchestrator/admin_router.h"
 #include "orchestrator/shop.h"
 
 namespace bookstore::orchestrator {
@@ -9,7 +9,7 @@ namespace bookstore::orchestrator {
 // GET /admin/v1/policy: what this process does about services that fail, as the file says it and as
 // operators have said over it. POST /admin/v1/breakers/{target}/{work}/{mode}: says so over it, for
 // the whole shop.
-void add_policy_routes(http::Router& router, const Shop& shop);
+void add_policy_routes(AdminRouter& router, const Shop& shop);
 
 json::Object policy_json(const resilience::PolicyInForce& policies);
 

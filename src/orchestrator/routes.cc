@@ -1,11 +1,11 @@
 #include "orchestrator/routes.h"
 
+#include "orchestrator/admin_router.h"
 #include "orchestrator/admin_routes.h"
 #include "orchestrator/book_routes.h"
 #include "orchestrator/checkout_route.h"
 #include "orchestrator/console_routes.h"
 #include "orchestrator/country_route.h"
-#include "orchestrator/course_routes.h"
 #include "orchestrator/cover_route.h"
 #include "orchestrator/customer_routes.h"
 #include "orchestrator/import_route.h"
@@ -28,23 +28,26 @@ void add_routes(http::Router& router, const Shop& shop, OrderWaits& waits, Platf
   add_checkout_route(router, shop);
   add_order_route(router, waits);
   add_timeline_route(router, shop);
-  add_course_routes(router, shop);
   add_book_routes(router, shop);
   add_cover_route(router, shop);
   add_recommendation_routes(router, shop);
   add_customer_routes(router, shop);
   add_country_route(router);
-  add_session_routes(router, shop);
-  add_admin_routes(router, shop, overview);
-  add_policy_routes(router, shop);
-  add_import_route(router, shop);
-  add_off_sale_route(router, shop);
-  add_console_routes(router, shop);
-  add_play_route(router, shop);
+
+  AdminRouter admin(router, shop);
+  add_session_routes(admin, shop);
+  add_admin_routes(admin, shop, overview);
+  add_policy_routes(admin, shop);
+  add_import_route(admin, shop);
+  add_off_sale_route(admin, shop);
+  add_console_routes(admin, shop);
+  add_play_route(admin, shop);
+
   add_openapi_route(router);
   process::add_health_routes(router, readiness, metrics);
   show_last_known_books(router, shop.clock);
   refuse_unknown_parameters(router);
+  admin.check_no_unauthenticated_routes();
 }
 
 }  // namespace bookstore::orchestrator

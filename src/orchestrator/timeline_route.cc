@@ -6,6 +6,7 @@
 #include "base/status.h"
 #include "causality/shiviz.h"
 #include "json/json.h"
+#include "orchestrator/database_work.h"
 #include "orchestrator/problems.h"
 #include "telemetry/log.h"
 
@@ -60,23 +61,21 @@ json::Object timeline_json(const base::OrderId& order_id, const orders::StoredTi
 }
 
 void add_timeline_route(http::Router& router, const Shop& shop) {
-  router.add("GET", "/v1/orders/{id}/timeline",
-             [&shop](const ExchangePtr& exchange) {
-               auto order_id = base::parse_order_id(exchange->request().path_param("id"));
-               if (!order_id) return refuse(*exchange, "no_such_order");
-               const std::string format =
-                   exchange->request().query_value("format").value_or("json");
-               if (format != "json" && format != "shiviz") {
-                 return refuse(*exchange, "invalid_parameter", "",
-                               {{"query:format", "invalid", "json or shiviz."}});
-               }
-               const bool taken = shop.database.try_submit(
-                   [&shop, exchange, order_id = std::move(*order_id), shiviz = format == "shiviz"] {
-                     answer(shop, exchange, order_id, shiviz);
-                   });
-               if (!taken) refuse(*exchange, "overloaded");
-             },
-             {"application/json", "text/plain"});
+  router.add(
+      "GET", "/v1/orders/{id}/timeline",
+      [&shop](const ExchangePtr& exchange) {
+        auto order_id = base::parse_order_id(exchange->request().path_param("id"));
+        if (!order_id) return refuse(*exchange, "no_such_order");
+        const std::string format = exchange->request().query_value("format").value_or("json");
+        if (format != "json" && format != "shiviz") {
+          return refuse(*exchange, "invalid_parameter", "",
+                        {{"query:format", "invalid", "json or shiviz."}});
+        }
+        on_database(shop, exchange,
+                    [&shop, exchange, order_id = std::move(*order_id),
+                     shiviz = format == "shiviz"] { answer(shop, exchange, order_id, shiviz); });
+      },
+      {"application/json", "text/plain"});
 }
 
 }  // namespace bookstore::orchestrator

@@ -44,6 +44,15 @@ TEST_F(TimelineRoute, TheLogIsOneThatTheCheckerTakes) {
   EXPECT_EQ(log.executions[0].label, order_id);
 }
 
+TEST_F(TimelineRoute, RequestAboveDatabaseLimitReturnsOverloaded) {
+  resilience::AdaptiveLimit& limit = platform_->backends.shop.database_limit;
+  int admitted = 0;
+  while (limit.enter(resilience::Work::kCheckout)) ++admitted;
+  EXPECT_EQ(code(timeline(kOrder)), "overloaded");
+  while (admitted-- > 0) limit.abandon(resilience::Work::kCheckout);
+  EXPECT_EQ(code(timeline(kOrder)), "no_such_order");
+}
+
 TEST_F(TimelineRoute, RefusesWhatItDoesNotKnow) {
   EXPECT_EQ(timeline(kOrder, "?format=xml").status, 400);
   EXPECT_EQ(timeline("ord_1").status, 404);

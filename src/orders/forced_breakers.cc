@@ -1,7 +1,6 @@
 #include "orders/forced_breakers.h"
 
 #include <algorithm>
-#include <chrono>
 #include <utility>
 
 #include "base/status.h"
@@ -34,25 +33,11 @@ Mode mode_in(const ForcedBreakers::Words& words, const PolicyInForce::Target& ta
 
 }  // namespace
 
-ForcedBreakers::~ForcedBreakers() {
-  {
-    const std::lock_guard lock(mutex_);
-    stopping_ = true;
-  }
-  stop_.notify_one();
-  if (thread_.joinable()) thread_.join();
-}
-
 void ForcedBreakers::follow() {
   read_if_possible();
-  thread_ = std::thread([this] {
-    std::unique_lock lock(mutex_);
-    while (
-        !stop_.wait_for(lock, std::chrono::milliseconds(kFollowMs), [this] { return stopping_; })) {
-      lock.unlock();
-      read_if_possible();
-      lock.lock();
-    }
+  task_.start({.initial_delay_ms = kFollowMs}, [this](std::stop_token) {
+    read_if_possible();
+    return kFollowMs;
   });
 }
 

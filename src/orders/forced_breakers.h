@@ -1,14 +1,13 @@
 #pragma once
 
-#include <condition_variable>
 #include <map>
 #include <mutex>
 #include <optional>
 #include <string>
-#include <thread>
 
 #include "absl/status/status.h"
 #include "base/deadline.h"
+#include "base/periodic_task.h"
 #include "postgres/pool.h"
 #include "resilience/failure_policy.h"
 
@@ -30,7 +29,6 @@ class ForcedBreakers {
   // Both outlive this.
   ForcedBreakers(postgres::Pool& pool, resilience::PolicyInForce& policies)
       : pool_(pool), policies_(policies) {}
-  ~ForcedBreakers();
 
   // Reads before it returns, and from then on every kFollowMs on a thread of its own. Once.
   void follow();
@@ -50,11 +48,9 @@ class ForcedBreakers {
   postgres::Pool& pool_;
   resilience::PolicyInForce& policies_;
   std::mutex reading_;  // one at a time, lest an older answer undo a newer; taken before mutex_
-  mutable std::mutex mutex_;  // guards words_ and stopping_
+  mutable std::mutex mutex_;  // guards words_
   std::optional<Words> words_;
-  bool stopping_ = false;
-  std::condition_variable stop_;
-  std::thread thread_;
+  base::PeriodicTask task_;
 };
 
 }  // namespace bookstore::orders

@@ -1,6 +1,5 @@
 #include "postgres/health_probe.h"
 
-#include <chrono>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -76,19 +75,13 @@ absl::StatusOr<base::Trouble> why_commits_wait(Connection& connection, base::Dea
 }
 
 HealthProbe::HealthProbe(Pool& pool, base::DurationMs interval_ms, base::DurationMs timeout_ms)
-    : pool_(pool),
-      wants_standby_(names_several_servers(pool.conninfo())),
-      interval_ms_(interval_ms),
-      timeout_ms_(timeout_ms),
-      thread_([this] { run(); }) {}
-
-HealthProbe::~HealthProbe() {
-  {
+    : pool_(pool), wants_standby_(names_several_servers(pool.conninfo())), timeout_ms_(timeout_ms) {
+  task_.start({}, [this, interval_ms](std::stop_token) {
+    const absl::StatusOr<base::Trouble> result = ask();
     const std::lock_guard lock(mutex_);
-    stopping_ = true;
-  }
-  stop_.notify_one();
-  thread_.join();
+    trouble_ = result.ok() ? *result : base::Trouble(base::describe(result.status()));
+    return interval_ms;
+  });
 }
 
 base::Trouble HealthProbe::trouble() const {
@@ -120,18 +113,6 @@ absl::StatusOr<base::Trouble> HealthProbe::why_standby_is_silent(base::Deadline 
   if (std::exchange(standby_position_, position) != position) standby_moved_ms_ = now_ms;
   if (position.empty() || now_ms - standby_moved_ms_ < timeout_ms_) return base::Trouble();
   return commits_wait("the standby confirms nothing");
-}
-
-void HealthProbe::run() {
-  std::unique_lock lock(mutex_);
-  while (!stopping_) {
-    lock.unlock();
-    const absl::StatusOr<base::Trouble> answer = ask();
-    lock.lock();
-    trouble_ = answer.ok() ? *answer : base::Trouble(base::describe(answer.status()));
-    stop_.wait_for(lock, std::chrono::milliseconds(interval_ms_), [this] { return stopping_; });
-  }
-  lease_.reset();
 }
 
 }  // namespace bookstore::postgres

@@ -1,13 +1,12 @@
 #pragma once
 
-#include <condition_variable>
 #include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <thread>
 
 #include "base/clock.h"
+#include "base/periodic_task.h"
 #include "base/trouble.h"
 #include "postgres/pool.h"
 
@@ -37,7 +36,6 @@ class HealthProbe {
 
   explicit HealthProbe(Pool& pool, base::DurationMs interval_ms = kIntervalMs,
                        base::DurationMs timeout_ms = kTimeoutMs);
-  ~HealthProbe();
   HealthProbe(const HealthProbe&) = delete;
   HealthProbe& operator=(const HealthProbe&) = delete;
 
@@ -45,23 +43,19 @@ class HealthProbe {
   base::Trouble trouble() const;
 
  private:
-  void run();
   absl::StatusOr<base::Trouble> ask();
   absl::StatusOr<base::Trouble> why_standby_is_silent(base::Deadline deadline);
 
   Pool& pool_;
   const bool wants_standby_;
-  const base::DurationMs interval_ms_;
   const base::DurationMs timeout_ms_;
   std::optional<Lease> lease_;  // of the probe's thread
   // Where in the log a standby that is behind has stood, and since when; of the probe's thread.
   std::string standby_position_;
   base::SteadyMs standby_moved_ms_ = 0;
-  mutable std::mutex mutex_;  // guards trouble_ and stopping_
-  std::condition_variable stop_;
+  mutable std::mutex mutex_;  // guards trouble_
   base::Trouble trouble_ = base::Trouble::not_asked();
-  bool stopping_ = false;
-  std::thread thread_;
+  base::PeriodicTask task_;
 };
 
 }  // namespace bookstore::postgres

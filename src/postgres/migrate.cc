@@ -1,7 +1,5 @@
 #include "postgres/migrate.h"
 
-#include <fstream>
-#include <iterator>
 #include <map>
 #include <set>
 
@@ -9,6 +7,7 @@
 #include "absl/strings/str_format.h"
 #include "base/bytes.h"
 #include "base/check.h"
+#include "base/file.h"
 #include "base/status.h"
 #include "postgres/transaction.h"
 
@@ -71,11 +70,7 @@ absl::StatusOr<Files> read_files(const std::filesystem::path& folder) {
       return absl::FailedPreconditionError(
           absl::StrCat("migrations: ", name, " is not named NNNN_name.sql"));
     }
-    std::ifstream in(entry.path(), std::ios::binary);
-    const std::string sql((std::istreambuf_iterator<char>(in)), std::istreambuf_iterator<char>());
-    if (in.bad() || !in.is_open()) {
-      return absl::NotFoundError(absl::StrCat("migrations: cannot read ", name));
-    }
+    BOOKSTORE_ASSIGN_OR_RETURN(const std::string sql, base::read_file(entry.path()));
     const auto [place, added] = files.emplace(version, MigrationFile{name, sql, checksum_of(sql)});
     if (!added) {
       return absl::FailedPreconditionError(

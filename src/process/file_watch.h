@@ -2,8 +2,9 @@
 
 #include <filesystem>
 #include <functional>
-#include <thread>
 #include <vector>
+
+#include "base/periodic_task.h"
 
 namespace bookstore::process {
 
@@ -16,7 +17,7 @@ class FileWatch {
   FileWatch(std::vector<std::filesystem::path> files, std::function<void()> changed);
 
  private:
-  std::jthread thread_;
+  base::PeriodicTask task_;
 };
 
 }  // namespace bookstore::process

@@ -1,9 +1,9 @@
 #include "process/policy_options.h"
 
 #include <cstdio>
-#include <fstream>
 #include <utility>
 
+#include "base/file.h"
 #include "base/status.h"
 #include "resilience/policy_file.h"
 #include "telemetry/log.h"
@@ -21,11 +21,7 @@ void complain(const absl::Status& status) {
 
 // In one step. Where that fails there is no copy: an older one might be laxer.
 void keep_copy(const resilience::FailurePolicy& policy, const std::string& copy) {
-  const std::string fresh = copy + ".new";
-  std::ofstream file(fresh);
-  file << json::write(resilience::to_json(policy));
-  file.close();
-  if (file && std::rename(fresh.c_str(), copy.c_str()) == 0) return;
+  if (base::write_file(copy, json::write(resilience::to_json(policy))).ok()) return;
   std::remove(copy.c_str());
   telemetry::log(telemetry::Level::kWarning, "failure_policy_not_copied", {{"file", copy}});
 }

@@ -102,7 +102,7 @@ TEST_F(PolicyOptionsTest, AChangeBehindALinkIsSeenAndSoIsALoss) {
   write("second", 2'000);
   EXPECT_TRUE(comes_true([this] { return in_force_.now()->name == "second"; }));
   std::filesystem::remove(real);
-  EXPECT_TRUE(comes_true([this] { return in_force_.complaint().ends_with("cannot be read"); }));
+  EXPECT_TRUE(comes_true([this] { return in_force_.complaint().starts_with("cannot read "); }));
 }
 
 }  // namespace

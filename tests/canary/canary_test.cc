@@ -178,7 +178,7 @@ TEST_F(Canary, ACardNumberIsNowhere) {
   send("GET", "/v1/orders/" + number, {{"User-Agent", number}, {"Prefer", number}}, "");
   send("GET", "/v1/books?cursor=" + number, {{"X-Forwarded-For", number}}, "");
   send("GET", "/" + number, {{"Authorization", "Bearer " + number}}, "");
-  send("POST", "/checkout", {},
+  send("POST", "/v1/checkout", {{"Idempotency-Key", new_key()}},
        absl::StrCat(R"({"creditCard":{"number":")", marked(), R"(","cvv":")", kCode, R"("}})"));
 
   // While processes die holding what they hold; each would leave a core, were it let.

@@ -44,7 +44,6 @@ bookstore_fuzz_target(NAME forwarded_for SOURCES forwarded_for.cc DEPS http)
 bookstore_fuzz_target(NAME model_config SOURCES model_config.cc DEPS embedding)
 bookstore_fuzz_target(NAME safetensors SOURCES safetensors.cc DEPS embedding)
 bookstore_fuzz_target(NAME tokeniser SOURCES tokeniser.cc DEPS embedding_core)
-bookstore_fuzz_target(NAME course_request SOURCES course_request.cc DEPS orchestrator)
 bookstore_fuzz_target(NAME verification_calls SOURCES verification_calls.cc message_builder.cc
                       DEPS transaction_verification)
 

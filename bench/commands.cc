@@ -14,6 +14,7 @@
 #include "bench/recommend/recommend_bench.h"
 #include "bench/search/generated_catalogue.h"
 #include "bench/search/search_bench.h"
+#include "cli/command_summary.h"
 #include "platform/layout.h"
 #include "telemetry/log.h"
 
@@ -31,8 +32,8 @@ void add_state(CLI::App& command, std::filesystem::path& state) {
 void add_generate_catalogue(CLI::App& app, const ExitCode& exit_code) {
   auto titles = std::make_shared<int64_t>(100'000);
   auto seed = std::make_shared<uint64_t>(1);
-  CLI::App* const command = app.add_subcommand(
-      "generate-catalogue", "Print a catalogue of invented books, for measuring a large shop.");
+  CLI::App* const command =
+      app.add_subcommand("generate-catalogue", cli::command_summary("generate-catalogue"));
   command->add_option("--titles", *titles, "how many")
       ->capture_default_str()
       ->check(CLI::Range(1, 10'000'000));
@@ -287,7 +288,7 @@ void add_bench_search(CLI::App& bench, const ExitCode& exit_code) {
 }
 
 void add_bench(CLI::App& app, const ExitCode& exit_code) {
-  CLI::App* const command = app.add_subcommand("bench", "Measure a platform or a part.");
+  CLI::App* const command = app.add_subcommand("bench", cli::command_summary("bench"));
   command->require_subcommand(1);
   add_bench_checkout(*command, exit_code);
   add_bench_overload(*command, exit_code);
@@ -299,6 +300,7 @@ void add_bench(CLI::App& app, const ExitCode& exit_code) {
   add_bench_fraud(*command, exit_code);
   add_clock_benches(*command, exit_code);
   add_bench_cluster(*command, exit_code);
+  command->footer("See also './bookstore bench raft --help', which is a separate program.");
 }
 
 }  // namespace
@@ -306,7 +308,7 @@ void add_bench(CLI::App& app, const ExitCode& exit_code) {
 int run(int argc, const char* const* argv) {
   // A command says in its own words what went wrong; warnings of the libraries are for services.
   telemetry::init_log("bookstore", telemetry::Level::kError);
-  CLI::App app("What measures Bookstore; './bookstore help' is shorter.", "bookstore");
+  CLI::App app("Benchmarks. './bookstore --help' lists all commands.", "bookstore");
   app.require_subcommand(1);
   const auto exit_code = std::make_shared<int>(0);
   add_bench(app, exit_code);

@@ -1,10 +1,11 @@
 #include "bench/embedding/embedding_texts.h"
 
-#include <fstream>
 #include <sstream>
 #include <variant>
 
 #include "absl/strings/str_cat.h"
+#include "base/file.h"
+#include "base/status.h"
 #include "catalogue/book_table.h"
 #include "catalogue/csv.h"
 #include "suggestions/book_text.h"
@@ -24,9 +25,7 @@ std::vector<std::string> words_of(const std::vector<std::string>& texts) {
 }  // namespace
 
 absl::StatusOr<std::vector<std::string>> catalogue_texts(const std::filesystem::path& file) {
-  std::ifstream stream(file, std::ios::binary);
-  if (!stream) return absl::NotFoundError(absl::StrCat("cannot read ", file.string()));
-  const std::string bytes{std::istreambuf_iterator<char>(stream), {}};
+  BOOKSTORE_ASSIGN_OR_RETURN(const std::string bytes, base::read_file(file));
   catalogue::CsvReader reader(bytes, catalogue::find_delimiter(bytes));
   catalogue::CsvRecord record;
   reader.next(record);

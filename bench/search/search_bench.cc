@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "base/file.h"
 #include "base/random.h"
 #include "base/status.h"
 #include "bench/load/latency_histogram.h"
@@ -372,7 +373,7 @@ absl::Status run_bench(const BenchSearchOptions& options) {
   const auto file = options.questions.empty()
                         ? platform::project_root() / "bench/search/questions.tsv"
                         : options.questions;
-  BOOKSTORE_ASSIGN_OR_RETURN(const std::string text, platform::read_file(file));
+  BOOKSTORE_ASSIGN_OR_RETURN(const std::string text, base::read_file(file));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto questions, read_questions(text));
   return quality(searcher, model, questions, options);
 }

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "base/utf8.h"
 #include "catalogue/book_table.h"
 #include "catalogue/csv.h"
 #include "catalogue/text_encoding.h"
@@ -49,14 +50,7 @@ std::string encode(const std::string& utf8, Encoding encoding) {
     bytes += big ? std::string{high, low} : std::string{low, high};
   };
   if (encoding == Encoding::kLittleMarked || encoding == Encoding::kBigMarked) unit(0xFEFF);
-  for (size_t at = 0; at < utf8.size(); ++at) {
-    const auto byte = static_cast<unsigned char>(utf8[at]);
-    if (byte < 0x80) {
-      unit(byte);
-    } else {
-      unit((byte & 0x1FU) << 6 | (static_cast<unsigned char>(utf8[++at]) & 0x3FU));
-    }
-  }
+  for (const char32_t code : base::utf8::decode(utf8)) unit(code);
   return bytes;
 }
 

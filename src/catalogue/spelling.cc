@@ -3,21 +3,12 @@
 #include <algorithm>
 #include <vector>
 
+#include "base/utf8.h"
+
 namespace bookstore::catalogue {
 namespace {
 
 constexpr size_t kPartMin = 4;  // characters of a word that may be the beginning of another
-
-std::vector<std::string_view> split_characters(std::string_view utf8) {
-  std::vector<std::string_view> characters;
-  while (!utf8.empty()) {
-    size_t size = 1;
-    while (size < utf8.size() && (utf8[size] & 0xC0) == 0x80) ++size;
-    characters.push_back(utf8.substr(0, size));
-    utf8.remove_prefix(size);
-  }
-  return characters;
-}
 
 size_t edits_allowed(size_t characters) {
   if (characters < 4) return 0;
@@ -25,7 +16,7 @@ size_t edits_allowed(size_t characters) {
 }
 
 // Optimal string alignment: insertions, deletions, substitutions and swaps of neighbours.
-size_t count_edits(const std::vector<std::string_view>& a, const std::vector<std::string_view>& b) {
+size_t count_edits(std::u32string_view a, std::u32string_view b) {
   std::vector<size_t> before(b.size() + 1), last(b.size() + 1), row(b.size() + 1);
   for (size_t j = 0; j <= b.size(); ++j) last[j] = j;
   for (size_t i = 1; i <= a.size(); ++i) {
@@ -43,10 +34,9 @@ size_t count_edits(const std::vector<std::string_view>& a, const std::vector<std
 }
 
 // Slips spare the first letter, or lose it, double it or swap it with the next: vegan is not began.
-bool begin_alike(const std::vector<std::string_view>& written,
-                 const std::vector<std::string_view>& meant) {
+bool begin_alike(std::u32string_view written, std::u32string_view meant) {
   const auto at = [](const auto& characters, size_t i) {
-    return i < characters.size() ? characters[i] : std::string_view();
+    return i < characters.size() ? characters[i] : U'\0';
   };
   return at(written, 0) == at(meant, 0) || at(written, 0) == at(meant, 1) ||
          at(written, 1) == at(meant, 0);
@@ -55,7 +45,7 @@ bool begin_alike(const std::vector<std::string_view>& written,
 }  // namespace
 
 double spelling_likeness(std::string_view asked, std::string_view word, bool sounds_alike) {
-  const auto written = split_characters(asked), meant = split_characters(word);
+  const auto written = base::utf8::decode(asked), meant = base::utf8::decode(word);
   const auto longer = static_cast<double>(std::max(written.size(), meant.size()));
   // Two words in one. At the end only where the rest may be a word, too: kalender is not ender.
   const bool ends_so = asked.ends_with(word) && written.size() >= meant.size() + kPartMin;

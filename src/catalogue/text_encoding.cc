@@ -1,94 +1,72 @@
 #include "catalogue/text_encoding.h"
 
-#include <algorithm>
-#include <cstdint>
+#include <iconv.h>
+
+#include <cerrno>
+#include <memory>
+
+#include "base/utf8.h"
 
 namespace bookstore::catalogue {
 namespace {
 
 enum class ByteOrder { kLittle, kBig };
 
-// What Windows-1252 has from 0x80 to 0x9F; below and above it is Latin-1 (WHATWG Encoding Standard,
-// index-windows-1252). 0: nothing; it stays a control character, which no field may have.
-constexpr char16_t kWindows1252[] = {
-    0x20AC, 0,      0x201A, 0x0192, 0x201E, 0x2026, 0x2020, 0x2021, 0x02C6, 0x2030, 0x0160,
-    0x2039, 0x0152, 0,      0x017D, 0,      0,      0x2018, 0x2019, 0x201C, 0x201D, 0x2022,
-    0x2013, 0x2014, 0x02DC, 0x2122, 0x0161, 0x203A, 0x0153, 0,      0x017E, 0x0178};
+// Converts `bytes` from `encoding`, an iconv(3) name, to UTF-8. The code units of the encoding have
+// `unit_size` bytes; an incomplete unit at the end is dropped. An unpaired UTF-16 surrogate becomes
+// U+FFFD. A byte that a code page leaves undefined becomes the code point of the same value, as the
+// WHATWG Encoding Standard specifies for Windows-1252.
+DecodedText convert_to_utf8(std::string_view bytes, const char* encoding, size_t unit_size) {
+  const iconv_t converter = iconv_open("UTF-8", encoding);
+  if (converter == reinterpret_cast<iconv_t>(-1))
+    return {"", "", std::string("cannot be read: iconv failed to load the encoding ") + encoding};
+  const std::unique_ptr<void, int (*)(iconv_t)> closer(converter, iconv_close);
 
-void append(std::string& text, char32_t code) {
-  const auto byte = [&](char32_t value) { text.push_back(static_cast<char>(value)); };
-  if (code < 0x80) return byte(code);
-  if (code < 0x800) {
-    byte(0xC0 | code >> 6);
-  } else {
-    if (code < 0x10000) {
-      byte(0xE0 | code >> 12);
-    } else {
-      byte(0xF0 | code >> 18);
-      byte(0x80 | (code >> 12 & 0x3F));
+  DecodedText decoded;
+  decoded.text.reserve(bytes.size());
+  char* in = const_cast<char*>(bytes.data());  // iconv does not modify its input.
+  size_t in_left = bytes.size() - bytes.size() % unit_size;
+  while (in_left > 0) {
+    char buffer[32 * 1024];
+    char* out = buffer;
+    size_t out_left = sizeof buffer;
+    const bool invalid_unit =
+        iconv(converter, &in, &in_left, &out, &out_left) == static_cast<size_t>(-1) &&
+        errno != E2BIG;
+    decoded.text.append(buffer, out);
+    if (invalid_unit) {
+      const char32_t byte = static_cast<unsigned char>(*in);
+      base::utf8::append(unit_size == 1 ? byte : base::utf8::kReplacementCharacter, decoded.text);
+      in += unit_size;
+      in_left -= unit_size;
     }
-    byte(0x80 | (code >> 6 & 0x3F));
   }
-  byte(0x80 | (code & 0x3F));
+  return decoded;
 }
 
-std::string from_utf16(std::string_view bytes, ByteOrder order) {
-  const size_t high = order == ByteOrder::kBig ? 0 : 1;
-  const auto unit = [&](size_t at) {
-    const auto byte = [&](size_t i) { return static_cast<unsigned char>(bytes[at + i]); };
-    return static_cast<char32_t>(byte(high) << 8 | byte(1 - high));
-  };
-  std::string text;
-  text.reserve(bytes.size());
-  for (size_t at = 0; at + 1 < bytes.size(); at += 2) {
-    char32_t code = unit(at);
-    if (code >= 0xD800 && code < 0xDC00 && at + 3 < bytes.size()) {
-      const char32_t low = unit(at + 2);
-      if (low >= 0xDC00 && low < 0xE000) {
-        code = 0x10000 + ((code - 0xD800) << 10) + (low - 0xDC00);
-        at += 2;
-      }
+DecodedText from_utf16(std::string_view bytes, ByteOrder order) {
+  return convert_to_utf8(bytes, order == ByteOrder::kBig ? "UTF-16BE" : "UTF-16LE", 2);
+}
+
+// Returns true unless `text` has more invalid bytes than multi-byte sequences. A lead byte with the
+// right number of continuation bytes counts as a sequence even if its value is not allowed: a
+// surrogate (CESU-8), for example, indicates damaged UTF-8 rather than Windows-1252.
+bool looks_like_utf8(std::string_view text) {
+  size_t sequences = 0, invalid_bytes = 0;
+  while (!text.empty()) {
+    base::utf8::CodePoint next = base::utf8::decode_first(text);
+    if (!next.valid) {
+      // The lead bytes E1 and F1 accept all continuation bytes (RFC 3629, section 4).
+      std::string relaxed(text.substr(0, 4));
+      if (relaxed[0] == '\xE0' || relaxed[0] == '\xED') relaxed[0] = '\xE1';
+      if (relaxed[0] == '\xF0' || relaxed[0] == '\xF4') relaxed[0] = '\xF1';
+      next = base::utf8::decode_first(relaxed);
     }
-    append(text, code >= 0xD800 && code < 0xE000 ? 0xFFFD : code);
+    if (!next.valid) ++invalid_bytes;
+    if (next.size > 1) ++sequences;
+    text.remove_prefix(next.size);
   }
-  return text;
-}
-
-std::string from_windows_1252(std::string_view bytes) {
-  std::string text;
-  text.reserve(bytes.size() + bytes.size() / 8);
-  for (const char c : bytes) {
-    const auto byte = static_cast<unsigned char>(c);
-    const char32_t special = byte >= 0x80 && byte < 0xA0 ? kWindows1252[byte - 0x80] : 0;
-    append(text, special != 0 ? special : byte);
-  }
-  return text;
-}
-
-struct Utf8Count {
-  size_t characters = 0;  // of more than one byte
-  size_t wrong = 0;       // bytes that are part of none
-};
-
-Utf8Count count_utf8(std::string_view text) {
-  Utf8Count count;
-  for (size_t at = 0; at < text.size();) {
-    const auto lead = static_cast<unsigned char>(text[at]);
-    const size_t size = lead < 0x80   ? 1
-                        : lead < 0xC2 ? 0
-                        : lead < 0xE0 ? 2
-                        : lead < 0xF0 ? 3
-                        : lead < 0xF5 ? 4
-                                      : 0;
-    size_t followers = 1;
-    while (followers < size && at + followers < text.size() &&
-           (static_cast<unsigned char>(text[at + followers]) & 0xC0) == 0x80)
-      ++followers;
-    const bool right = size != 0 && followers == size;
-    if (size != 1) ++(right ? count.characters : count.wrong);
-    at += right ? size : 1;
-  }
-  return count;
+  return invalid_bytes <= sequences;
 }
 
 // Latin letters, digits and commas in UTF-16 have a zero beside them: every second byte, at least
@@ -107,18 +85,20 @@ DecodedText decode_text(std::string bytes) {
   const std::string_view view = bytes;
   if (view.starts_with("PK\x03\x04") || view.starts_with("\xD0\xCF\x11\xE0"))
     return {"", "", "is a spreadsheet; save it as «CSV UTF-8» and import that file"};
-  if (view.starts_with("\xFF\xFE")) return {from_utf16(view.substr(2), ByteOrder::kLittle), "", ""};
-  if (view.starts_with("\xFE\xFF")) return {from_utf16(view.substr(2), ByteOrder::kBig), "", ""};
+  if (view.starts_with("\xFF\xFE")) return from_utf16(view.substr(2), ByteOrder::kLittle);
+  if (view.starts_with("\xFE\xFF")) return from_utf16(view.substr(2), ByteOrder::kBig);
   for (const ByteOrder order : {ByteOrder::kLittle, ByteOrder::kBig})
-    if (looks_like_utf16(view, order)) return {from_utf16(view, order), "", ""};
+    if (looks_like_utf16(view, order)) return from_utf16(view, order);
   if (view.starts_with("\xEF\xBB\xBF")) return {bytes.substr(3), "", ""};
   // Letters with accents in Windows-1252 hardly ever look like UTF-8.
-  const Utf8Count count = count_utf8(view);
-  if (count.wrong <= count.characters) return {std::move(bytes), "", ""};
-  return {from_windows_1252(view),
-          "is not UTF-8; it was read as Windows-1252. If letters with accents come out wrong, save "
-          "it as «CSV UTF-8» and import it again",
-          ""};
+  if (looks_like_utf8(view)) return {std::move(bytes), "", ""};
+  DecodedText decoded = convert_to_utf8(view, "WINDOWS-1252", 1);
+  if (decoded.error.empty()) {
+    decoded.remark =
+        "is not UTF-8; it was read as Windows-1252. If letters with accents come out wrong, save "
+        "it as «CSV UTF-8» and import it again";
+  }
+  return decoded;
 }
 
 }  // namespace bookstore::catalogue

@@ -36,6 +36,29 @@ TEST(TextEncoding, OneDamagedCharacterDoesNotTurnTheOthersIntoNonsense) {
   EXPECT_EQ(decode_text(text).text, text);
 }
 
+TEST(TextEncoding, UndefinedWindows1252BytesBecomeControlCharacters) {
+  EXPECT_EQ(decode_text("\x81\x8D\x8F\x90\x9D\x80").text, "\u0081\u008D\u008F\u0090\u009D€");
+}
+
+TEST(TextEncoding, UnpairedUtf16SurrogatesBecomeReplacementCharacters) {
+  EXPECT_EQ(decode_text("\xFF\xFE\x3D\xD8x\0\xD6\xDCy\0\x3D\xD8"s).text, "\uFFFDx\uFFFDy\uFFFD");
+}
+
+TEST(TextEncoding, IncompleteUtf16UnitAtTheEndIsDropped) {
+  EXPECT_EQ(decode_text("\xFF\xFEx\0y"s).text, "x");
+}
+
+TEST(TextEncoding, Utf8WithEncodedSurrogatesIsNotReadAsWindows1252) {
+  const std::string text = "Émile \xED\xA0\xBD\xED\xB3\x96";
+  EXPECT_EQ(decode_text(text).text, text);
+}
+
+TEST(TextEncoding, LargeInputIsConvertedCompletely) {
+  std::string expected;
+  for (int i = 0; i < 50'000; ++i) expected += "€";
+  EXPECT_TRUE(decode_text(std::string(50'000, '\x80')).text == expected);
+}
+
 TEST(TextEncoding, ASpreadsheetIsNamedForWhatItIs) {
   EXPECT_NE(decode_text("PK\x03\x04 and so on").error.find("spreadsheet"), std::string::npos);
 }

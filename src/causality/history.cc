@@ -168,15 +168,11 @@ std::string bundle(std::string_view host, std::string_view chunks) {
   return writer.take();
 }
 
-std::optional<std::vector<Event>> decode_bundles(std::string_view host, std::string_view bytes) {
+std::optional<std::vector<Event>> decode_bundles(std::string_view bytes) {
   std::vector<Event> events;
   base::ByteReader reader(bytes);
   while (reader.remaining() > 0) {
     const uint8_t format = reader.u8();
-    if (format == kHistoryFormat) {
-      if (!read_chunk(host, reader, events)) return {};
-      continue;
-    }
     const std::string other = reader.string();
     auto theirs = decode_events(other, reader.string());
     if (format != kBundle || !reader.ok() || !HostName::of(other) || !theirs) return {};

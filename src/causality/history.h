@@ -70,8 +70,8 @@ std::optional<std::vector<Event>> decode_events(std::string_view host, std::stri
 // The chunks of a host with its name before them: several of these, one behind the other, are what
 // one writer stores of an order at once.
 std::string bundle(std::string_view host, std::string_view chunks);
-// The events of any number of bundles, and of chunks of `host` that stand in none.
-std::optional<std::vector<Event>> decode_bundles(std::string_view host, std::string_view bytes);
+// Returns the events of any number of concatenated bundles, or nullopt if `bytes` is malformed.
+std::optional<std::vector<Event>> decode_bundles(std::string_view bytes);
 
 // Events that came one by one, as a chunk: their own host's, in order.
 std::string encode_events(const std::vector<Event>& events);

@@ -106,19 +106,18 @@ TEST(History, BundlesKeepSeveralHostsApart) {
   fraud.receive("recv Init", door.send("send Init"));
   const std::string both =
       bundle("orchestrator-1", door.encode()) + bundle("fraud", fraud.encode());
-  const auto events = decode_bundles("any", both);
+  const auto events = decode_bundles(both);
   ASSERT_TRUE(events.has_value());
   ASSERT_EQ(events->size(), 2u);
   EXPECT_EQ((*events)[0].host, "orchestrator-1");
   EXPECT_EQ((*events)[1].host, "fraud");
   EXPECT_EQ((*events)[1].clock.at("orchestrator-1"), 1u);
-  // Rows of earlier versions hold one host's chunks.
-  EXPECT_EQ(decode_bundles("fraud", fraud.encode())->size(), 1u);
+  EXPECT_FALSE(decode_bundles(fraud.encode())) << "chunks outside a bundle are malformed";
   for (size_t size = 1; size < both.size(); ++size) {
-    const auto part = decode_bundles("any", both.substr(0, size));
+    const auto part = decode_bundles(both.substr(0, size));
     EXPECT_TRUE(!part || part->size() == 1) << size;
   }
-  EXPECT_FALSE(decode_bundles("any", bundle("No host", fraud.encode())));
+  EXPECT_FALSE(decode_bundles(bundle("No host", fraud.encode())));
 }
 
 }  // namespace

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "base/backoff.h"
 #include "base/crash_point.h"
 #include "base/status.h"
 #include "checkout/clean_up_order.h"
@@ -30,8 +31,7 @@ constexpr size_t kBatchMax = 32;
 constexpr base::DurationMs kCallMs = 1'000;
 // Longer than all calls and commits of one list.
 constexpr base::DurationMs kLeaseMs = 15'000;
-constexpr base::DurationMs kAgainMinMs = 100;
-constexpr base::DurationMs kAgainMaxMs = 5'000;
+constexpr base::Backoff kCleanUpBackoff{.initial_ms = 100, .max_ms = 5'000};
 // What is left unanswered is asked again within the claim so often, then with the next one.
 constexpr base::DurationMs kSweepMs = 1'000;
 // So many tries take a minute (again_ms): nobody should have to wait for a checker that long.
@@ -284,7 +284,7 @@ class Round {
   }
 
   static base::DurationMs again_ms(const CleanUpClaim& claim) {
-    return std::min(kAgainMaxMs, kAgainMinMs << std::clamp(claim.tries - 1, 0, 10));
+    return kCleanUpBackoff.delay_ms(claim.tries - 1);
   }
   base::Deadline deadline() const {
     return base::Deadline::after(shared_.services.clock, kDatabaseMs);

@@ -1,6 +1,5 @@
 #include "checkout/takeover.h"
 
-#include <chrono>
 #include <utility>
 
 #include "base/status.h"
@@ -35,27 +34,13 @@ postgres::OutageLog& sweep_outages() {
 
 }  // namespace
 
-Takeover::Takeover(Shared& shared) : shared_(shared), thread_([this] { run(); }) {}
-
-Takeover::~Takeover() {
-  {
-    const std::lock_guard lock(mutex_);
-    stopping_ = true;
-  }
-  wake_.notify_all();
-  thread_.join();
-}
-
-void Takeover::run() {
-  for (int round = 0;; ++round) {
-    {
-      std::unique_lock lock(mutex_);
-      const auto pause = std::chrono::milliseconds(shared_.config.takeover_every_ms);
-      if (wake_.wait_for(lock, pause, [this] { return stopping_; })) return;
-    }
-    take_over_lapsed();
-    if (round % kRoundsPerSweep == 0) sweep();
-  }
+Takeover::Takeover(Shared& shared) : shared_(shared) {
+  task_.start({.initial_delay_ms = shared_.config.takeover_every_ms},
+              [this, round = int64_t{0}](std::stop_token) mutable {
+                take_over_lapsed();
+                if (round++ % kRoundsPerSweep == 0) sweep();
+                return shared_.config.takeover_every_ms;
+              });
 }
 
 void Takeover::take_over_lapsed() {

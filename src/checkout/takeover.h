@@ -1,9 +1,6 @@
 #pragma once
 
-#include <condition_variable>
-#include <mutex>
-#include <thread>
-
+#include "base/periodic_task.h"
 #include "checkout/even_clock.h"
 #include "checkout/shared.h"
 #include "orders/store.h"
@@ -16,23 +13,18 @@ namespace bookstore::checkout {
 // one: what two of them meet is decided by the row's compare.
 class Takeover {
  public:
+  // Starts the thread. The destructor waits for resubmissions that are in flight.
   explicit Takeover(Shared& shared);
-  // After what it has submitted again.
-  ~Takeover();
   Takeover(const Takeover&) = delete;
   Takeover& operator=(const Takeover&) = delete;
 
  private:
-  void run();
   void take_over_lapsed();
   void sweep();
 
   Shared& shared_;
   EvenClock database_clock_;  // of the thread
-  std::mutex mutex_;          // guards stopping_
-  std::condition_variable wake_;
-  bool stopping_ = false;
-  std::thread thread_;
+  base::PeriodicTask task_;
 };
 
 }  // namespace bookstore::checkout

@@ -3,10 +3,9 @@
 #include <chrono>
 #include <cstdio>
 #include <deque>
-#include <fstream>
-#include <sstream>
 #include <thread>
 
+#include "base/file.h"
 #include "base/status.h"
 #include "causality/required_order.h"
 #include "causality/shiviz.h"
@@ -110,11 +109,7 @@ absl::StatusOr<CausalityReport> check_causality(const platform::Address& orchest
     if (!log.executions.empty()) report.events += log.executions[0].events.size();
     if (!export_to.empty()) exported += without_header(*text);
   }
-  if (!export_to.empty()) {
-    std::ofstream file(export_to, std::ios::binary | std::ios::trunc);
-    file << exported;
-    if (!file.flush()) return absl::UnavailableError("cannot write " + export_to.string());
-  }
+  if (!export_to.empty()) BOOKSTORE_RETURN_IF_ERROR(base::write_file(export_to, exported));
   return report;
 }
 
@@ -129,11 +124,9 @@ std::string causality_sentence(const CausalityReport& report) {
 }
 
 int check_shiviz_file(const std::filesystem::path& file) {
-  std::ifstream in(file, std::ios::binary);
-  std::ostringstream text;
-  text << in.rdbuf();
-  if (!in) return terminal::fail("cannot read " + file.string());
-  const causality::ShivizLog log = causality::read_shiviz(text.str());
+  const auto text = base::read_file(file);
+  if (!text.ok()) return terminal::fail(text.status());
+  const causality::ShivizLog log = causality::read_shiviz(*text);
   size_t events = 0, commented = 0;
   for (const auto& execution : log.executions) {
     events += execution.events.size();

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "base/clock.h"
+#include "cli/command_summary.h"
 #include "contracts/callers.h"
 #include "crypto/certificate.h"
 #include "platform/certificates.h"
@@ -57,8 +58,7 @@ int certificates(const std::filesystem::path& folder, int days) {
 void add_certificates(CLI::App& app, const std::shared_ptr<int>& exit_code) {
   auto folder = std::make_shared<std::filesystem::path>();
   auto days = std::make_shared<int>(platform::kCertificateDays);
-  CLI::App* const command = app.add_subcommand(
-      "certificates", "Make, or renew, what the processes show one another on several machines.");
+  CLI::App* const command = app.add_subcommand("certificates", command_summary("certificates"));
   command->add_option("folder", *folder, "a new folder, or the one to renew")
       ->required()
       ->type_name("DIR");

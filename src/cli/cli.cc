@@ -7,6 +7,7 @@
 
 #include "cli/causality_check.h"
 #include "cli/certificates_command.h"
+#include "cli/command_summary.h"
 #include "cli/commands.h"
 #include "cli/demo.h"
 #include "cli/embed.h"
@@ -32,8 +33,7 @@ void add_state(CLI::App& command, std::filesystem::path& state) {
 void add_up(CLI::App& app, const ExitCode& exit_code) {
   auto options = std::make_shared<platform::PlatformOptions>();
   auto detach = std::make_shared<bool>(false);
-  CLI::App* const command =
-      app.add_subcommand("up", "Start the whole platform and print its URLs. Ctrl-C stops it.");
+  CLI::App* const command = app.add_subcommand("up", command_summary("up"));
   add_state(*command, options->state);
   command->add_flag("--detach", *detach, "return as soon as everything is ready");
   add_up_options(*command, *options);
@@ -42,6 +42,8 @@ void add_up(CLI::App& app, const ExitCode& exit_code) {
     *exit_code = up(*options, *detach);
   });
   command->footer(
+      "./bookstore first installs and builds what is missing. The URLs are printed when the\n"
+      "platform is ready. Without --detach, Ctrl-C stops it.\n"
       "A second platform runs beside the first with another --state and --http; its other ports\n"
       "are chosen free and written to DIR/endpoints.json.\n"
       "Several orchestrators take the ports from --http on; orders, keys and waits are shared, so\n"
@@ -50,7 +52,7 @@ void add_up(CLI::App& app, const ExitCode& exit_code) {
 
 void add_down(CLI::App& app, const ExitCode& exit_code) {
   auto state = std::make_shared<std::filesystem::path>(platform::default_state_folder());
-  CLI::App* const command = app.add_subcommand("down", "Stop the platform cleanly.");
+  CLI::App* const command = app.add_subcommand("down", command_summary("down"));
   add_state(*command, *state);
   command->callback([=] { *exit_code = down(*state); });
 }
@@ -58,8 +60,7 @@ void add_down(CLI::App& app, const ExitCode& exit_code) {
 void add_status(CLI::App& app, const ExitCode& exit_code) {
   auto state = std::make_shared<std::filesystem::path>(platform::default_state_folder());
   auto as_json = std::make_shared<bool>(false);
-  CLI::App* const command =
-      app.add_subcommand("status", "What runs, where, for how long, with how much memory.");
+  CLI::App* const command = app.add_subcommand("status", command_summary("status"));
   add_state(*command, *state);
   command->add_flag("--json", *as_json, "for programs");
   command->callback([=] { *exit_code = status(*state, *as_json); });
@@ -69,7 +70,7 @@ void add_status(CLI::App& app, const ExitCode& exit_code) {
 void add_logs(CLI::App& app, const ExitCode& exit_code) {
   auto options = std::make_shared<LogsOptions>();
   options->state = platform::default_state_folder();
-  CLI::App* const command = app.add_subcommand("logs", "What the services say.");
+  CLI::App* const command = app.add_subcommand("logs", command_summary("logs"));
   command->add_option("service", options->service, "one service alone; 'status' lists them");
   add_state(*command, options->state);
   command->add_flag("-f,--follow", options->follow, "go on as they speak, until Ctrl-C");
@@ -96,8 +97,7 @@ void add_logs(CLI::App& app, const ExitCode& exit_code) {
 
 void add_demo(CLI::App& app, const ExitCode& exit_code) {
   auto state = std::make_shared<std::filesystem::path>(platform::default_state_folder());
-  CLI::App* const command = app.add_subcommand(
-      "demo", "Place eight orders; compare what comes of them with what should.");
+  CLI::App* const command = app.add_subcommand("demo", command_summary("demo"));
   add_state(*command, *state);
   auto check = std::make_shared<bool>(false);
   command->add_flag("--check-causality", *check,
@@ -109,8 +109,7 @@ void add_demo(CLI::App& app, const ExitCode& exit_code) {
 void add_audit(CLI::App& app, const ExitCode& exit_code) {
   auto options = std::make_shared<AuditOptions>();
   options->state = platform::default_state_folder();
-  CLI::App* const command = app.add_subcommand(
-      "audit", "Do orders, stock, payments and the provider's ledger agree? Names what does not.");
+  CLI::App* const command = app.add_subcommand("audit", command_summary("audit"));
   add_state(*command, options->state);
   command->add_option("--database", options->database, "look into this PostgreSQL (libpq URL)")
       ->type_name("URL");
@@ -163,16 +162,16 @@ void add_check_policy(CLI::App& check, const ExitCode& exit_code) {
 }
 
 void add_check(CLI::App& app, const ExitCode& exit_code) {
-  CLI::App* const command = app.add_subcommand("check", "Compare a file with its rules.");
+  CLI::App* const command = app.add_subcommand("check", command_summary("check"));
   command->require_subcommand(1);
   add_check_policy(*command, exit_code);
   add_check_shiviz(*command, exit_code);
+  command->footer("See also './bookstore check tokenizer --help', which is a separate program.");
 }
 
 void add_embed(CLI::App& app, const ExitCode& exit_code) {
   auto options = std::make_shared<EmbedOptions>();
-  CLI::App* const command =
-      app.add_subcommand("embed", "Token ids and vectors of texts, one line of JSON each.");
+  CLI::App* const command = app.add_subcommand("embed", command_summary("embed"));
   command->add_option("text", options->texts, "texts; without any, lines of JSON are read")
       ->type_name("TEXT…");
   command->add_option("--input", options->input, "read lines {\"text\":\"…\"} from it, not stdin")
@@ -186,7 +185,10 @@ void add_embed(CLI::App& app, const ExitCode& exit_code) {
   command->add_option("--threads", options->threads, "computing threads (default: one a core)")
       ->check(CLI::Range(1, 1'024))
       ->type_name("N");
-  command->add_option("--model", options->model, "a sentence-transformers folder")
+  command
+      ->add_option(
+          "--model", options->model,
+          "a sentence-transformers folder (./bookstore passes the downloaded model by default)")
       ->required()
       ->check(CLI::ExistingDirectory)
       ->type_name("DIR");
@@ -205,8 +207,7 @@ void add_embed(CLI::App& app, const ExitCode& exit_code) {
 
 void add_with_database(CLI::App& app, const ExitCode& exit_code) {
   auto program = std::make_shared<std::vector<std::string>>();
-  CLI::App* const command =
-      app.add_subcommand("with-database", "Run a program beside a throw-away PostgreSQL.");
+  CLI::App* const command = app.add_subcommand("with-database", command_summary("with-database"));
   command->add_option("program", *program, "the program and its arguments, after --")->required();
   command->callback([=] { *exit_code = platform::with_database(*program); });
 }
@@ -216,7 +217,7 @@ void add_with_database(CLI::App& app, const ExitCode& exit_code) {
 int run(int argc, const char* const* argv) {
   // A command says in its own words what went wrong; warnings of the libraries are for services.
   telemetry::init_log("bookstore", telemetry::Level::kError);
-  CLI::App app("Bookstore's command line; './bookstore help' is shorter.", "bookstore");
+  CLI::App app("Runs a bookstore. './bookstore --help' lists all commands.", "bookstore");
   app.require_subcommand(1);
   const auto exit_code = std::make_shared<int>(0);
   add_up(app, exit_code);

@@ -237,7 +237,6 @@ std::string unfit(Group& group, uint64_t id, const std::string& address) {
   if (asked->member() != id) {
     return absl::StrCat("at ", address, " runs member ", asked->member(), ", not ", id);
   }
-  // An older one does not say.
   if (!asked->group().empty() && !ours.name.empty() && asked->group() != ours.name) {
     return absl::StrCat("member ", id, " was started for the group '", asked->group(),
                         "', and this one is '", ours.name, "' (--group)");

@@ -5,6 +5,7 @@
 #include <memory>
 
 #include "cli/breakers_command.h"
+#include "cli/command_summary.h"
 #include "cli/ctl_cluster.h"
 #include "cli/orders_command.h"
 #include "telemetry/log.h"
@@ -155,8 +156,7 @@ void add_breaker_mode(CLI::App& breakers, const CtlPtr& ctl, const std::string& 
 }
 
 void add_breakers(CLI::App& app, const CtlPtr& ctl) {
-  CLI::App* const breakers =
-      add(app, ctl, "breakers", "Which services are asked, and why not; decide it yourself.");
+  CLI::App* const breakers = add(app, ctl, "breakers", command_summary("breakers"));
   breakers->require_subcommand(0, 1);
   breakers->callback([breakers, ctl] {
     if (breakers->get_subcommands().empty()) ctl->exit_code = breakers_list(ctl->options);
@@ -191,7 +191,7 @@ int run_ctl(int argc, const char* const* argv) {
       "Each command has its own --help.");
   const auto ctl = std::make_shared<Ctl>();
   ctl->options.by = user();
-  CLI::App* const orders = app.add_subcommand("orders", "Look at orders and act on them.");
+  CLI::App* const orders = app.add_subcommand("orders", command_summary("orders"));
   orders->require_subcommand(1);
   add_list(*orders, ctl);
   add_find(*orders, ctl);

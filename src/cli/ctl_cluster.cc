@@ -5,6 +5,7 @@
 
 #include "absl/strings/numbers.h"
 #include "cli/cluster_command.h"
+#include "cli/command_summary.h"
 #include "platform/address.h"
 
 namespace bookstore::cli {
@@ -120,8 +121,7 @@ void add_settings(CLI::App& cluster, const ClusterPtr& to, int& exit_code) {
 }  // namespace
 
 void add_cluster(CLI::App& app, int& exit_code) {
-  CLI::App* const cluster =
-      app.add_subcommand("cluster", "The members of the order executor: look, add, remove.");
+  CLI::App* const cluster = app.add_subcommand("cluster", command_summary("cluster"));
   const auto to = std::make_shared<Cluster>();
   cluster->require_subcommand(0, 1);
   cluster->callback([cluster, to, &exit_code] {

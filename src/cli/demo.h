@@ -18,8 +18,8 @@ struct DemoStep {
   std::function<absl::StatusOr<std::string>()> play;
 };
 
-// Seven orders: a good one, and six that must end otherwise. Repeatable: shoppers are new each
-// time. The shop, clock and random must outlive the steps.
+// Returns the eight demo steps: three that succeed and five that fail. Each run uses new
+// shoppers. The shop, clock and random must outlive the steps.
 // `order_ids` (may be null) gets every order that the shop names, and outlives the steps too.
 std::vector<DemoStep> demo_steps(Shop& shop, const base::Clock& clock, base::Random& random,
                                  std::vector<std::string>* order_ids = nullptr);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_join.h"
+#include "base/file.h"
 #include "base/status.h"
 #include "catalogue/import.h"
 #include "catalogue/price.h"
@@ -129,7 +130,7 @@ absl::StatusOr<platform::Endpoints> target(const ImportOptions& options) {
 int import_file(const ImportOptions& options) {
   const base::SystemClock clock;
   const std::string file = options.file.string();
-  auto bytes = platform::read_file(options.file);
+  auto bytes = base::read_file(options.file, /*max_bytes=*/size_t{4} << 30);
   if (!bytes.ok()) return terminal::fail(bytes.status());
   const catalogue::DecodedText decoded = catalogue::decode_text(*std::move(bytes));
   if (!decoded.error.empty()) return terminal::fail(file + ": " + decoded.error);

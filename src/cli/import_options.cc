@@ -4,6 +4,7 @@
 #include <string>
 
 #include "catalogue/book_table.h"
+#include "cli/command_summary.h"
 #include "cli/commands.h"
 #include "platform/layout.h"
 
@@ -48,8 +49,7 @@ std::string import_help() {
 void add_import(CLI::App& app, const std::shared_ptr<int>& exit_code) {
   auto options = std::make_shared<ImportOptions>();
   options->state = platform::default_state_folder();
-  CLI::App* const command = app.add_subcommand(
-      "import", "Insert or update books from the table of a till, a spreadsheet or a supplier.");
+  CLI::App* const command = app.add_subcommand("import", command_summary("import"));
   command->add_option("file", options->file, "the table, saved as CSV")
       ->required()
       ->type_name("FILE.csv");

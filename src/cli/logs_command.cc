@@ -5,6 +5,7 @@
 
 #include <array>
 
+#include "base/file.h"
 #include "base/status.h"
 #include "cli/commands.h"
 #include "platform/endpoints.h"
@@ -83,7 +84,7 @@ int logs(const LogsOptions& options) {
     return terminal::fail("there are several of '" + name + "': say " + name + "-1, " + name +
                           "-2 …");
   const std::filesystem::path path = state.logs() / (name + ".log");
-  const auto text = platform::read_file(path);
+  const auto text = base::read_file(path);
   if (!text.ok())
     return terminal::fail("there is no log of '" + name + "' in " + state.logs().string() +
                           "; './bookstore status' lists the services");

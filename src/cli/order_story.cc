@@ -1,41 +1,12 @@
 #include "cli/order_story.h"
 
 #include <algorithm>
+#include <map>
 
 #include "cli/story_words.h"
 
 namespace bookstore::cli {
 namespace {
-
-constexpr size_t kTimeSize = std::string_view("2026-12-20T06:36:02.080Z").size();
-
-// The value that `text` begins with, plain or in quotes; takes it off.
-std::string take_value(std::string_view& text) {
-  std::string value;
-  if (!text.starts_with('"')) {
-    value = text.substr(0, text.find(' '));
-    text.remove_prefix(value.size());
-    return value;
-  }
-  size_t at = 1;
-  for (; at < text.size() && text[at] != '"'; ++at) {
-    if (text[at] == '\\' && at + 1 < text.size()) ++at;
-    value += text[at];
-  }
-  text.remove_prefix(std::min(at + 1, text.size()));
-  return value;
-}
-
-// "-- 2026-12-20T06:36:22.400Z killed by signal 9 (Killed); starting it again in 71 ms"
-std::optional<LogLine> parse_note(const std::string& service, std::string_view text) {
-  text.remove_prefix(3);
-  if (text.size() <= kTimeSize || text[kTimeSize - 1] != 'Z') return std::nullopt;
-  return LogLine{.time = std::string(text.substr(0, kTimeSize)),
-                 .service = service,
-                 .level = "warning",
-                 .event = std::string(kSupervisorNote),
-                 .fields = {{"note", std::string(text.substr(kTimeSize + 1))}}};
-}
 
 // What the participants are asked when the bank has to take a step.
 std::string ask_of_step(const std::string& step) {
@@ -150,43 +121,11 @@ std::string time_of_day(const std::string& time) {
   return time.substr(std::string_view("2026-12-20T").size(), std::string_view("06:36:02").size());
 }
 
-std::string LogLine::field(const std::string& name) const {
-  const auto found = fields.find(name);
-  return found == fields.end() ? "" : found->second;
-}
-
-std::optional<LogLine> parse_log_line(const std::string& service, std::string_view text) {
-  if (text.starts_with("-- ")) return parse_note(service, text);
-  LogLine line{.time = {}, .service = service, .level = {}, .event = {}, .fields = {}};
-  while (!text.empty()) {
-    const size_t equals = text.find('=');
-    if (equals == std::string_view::npos) return std::nullopt;
-    const std::string name(text.substr(0, equals));
-    if (name.empty() || name.find(' ') != std::string::npos) return std::nullopt;
-    text.remove_prefix(equals + 1);
-    std::string value = take_value(text);
-    if (name == "ts") {
-      line.time = std::move(value);
-    } else if (name == "level") {
-      line.level = std::move(value);
-    } else if (name == "event") {
-      line.event = std::move(value);
-    } else if (name != "service") {
-      line.fields[name] = std::move(value);
-    }
-    text.remove_prefix(std::min(text.find_first_not_of(' '), text.size()));
-  }
-  if (line.time.empty() || line.event.empty()) return std::nullopt;
-  return line;
-}
-
 bool concerns(const LogLine& line, std::string_view order_id) {
   const std::string named = line.field("order_id");
   if (!named.empty()) return named == order_id;
   // Warnings that no order can be late for.
-  for (const std::string_view other : {"statement_slow", "cover_refused", "file_refused"}) {
-    if (line.event == other) return false;
-  }
+  if (line.event == "statement_slow" || line.event == "cover_refused") return false;
   return line.warning() || is_state_of_platform(line.event);
 }
 

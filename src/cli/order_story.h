@@ -1,28 +1,16 @@
 #pragma once
 
-#include <map>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "telemetry/log_parser.h"
+
 namespace bookstore::cli {
 
-// One line of a service's log (telemetry/log.h), or what the supervisor noted between them.
-struct LogLine {
-  std::string time;     // RFC 3339 in UTC with milliseconds: its texts sort as the times do
-  std::string service;  // by its name in the platform: "orchestrator-2"
-  std::string level;
-  std::string event;                          // kSupervisorNote: fields["note"] is a sentence
-  std::map<std::string, std::string> fields;  // all others
-
-  std::string field(const std::string& name) const;  // "" where there is none
-  bool warning() const { return level == "warning" || level == "error"; }
-};
-inline constexpr std::string_view kSupervisorNote = "supervisor";
-
-// Empty: a line of somebody else (PostgreSQL, a library).
-std::optional<LogLine> parse_log_line(const std::string& service, std::string_view text);
+using telemetry::kSupervisorNote;
+using telemetry::LogLine;
+using telemetry::parse_log_line;
 
 // Whether the line may be part of an order's story: it names the order, or names none and tells of
 // a state that all orders of that time were in ("the database is lost", and that it is back).

@@ -128,18 +128,6 @@ TEST(OrderStory, WithoutATimelineTheLogIsToldByItsTimes) {
                           "! 03:00:02 executor stopped, a person must decide: void_refused"));
 }
 
-TEST(OrderStory, ALineIsReadAsItWasWritten) {
-  const auto line = parse_log_line(
-      "fraud", R"(ts=T level=error service=fraud event=x why="a \"b\" = c\\d" order_id=ord_1)");
-  ASSERT_TRUE(line.has_value());
-  EXPECT_EQ(line->field("why"), R"(a "b" = c\d)");
-  EXPECT_EQ(line->field("order_id"), "ord_1");
-  EXPECT_EQ(line->field("service"), "") << "the platform's own name of it counts";
-  for (const char* other : {"", "LOG:  database system is ready", "ts=T level=info", "event=\"x"}) {
-    EXPECT_FALSE(parse_log_line("postgres", other).has_value()) << other;
-  }
-}
-
 TEST(OrderStory, LinesOfOtherOrdersAndOfDailyWorkAreLeftOut) {
   const auto concerned = [](const char* rest) {
     return concerns(at_second(1, "executor", rest), "ord_1");

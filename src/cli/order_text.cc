@@ -3,6 +3,8 @@
 #include <cstdio>
 #include <cstdlib>
 
+#include "base/money.h"
+#include "base/utf8.h"
 #include "json/json.h"
 #include "terminal/local_time.h"
 
@@ -16,21 +18,22 @@ const json::Value* at(const json::Value& value, const char* pointer) {
   return found == nullptr || found->is_null() ? nullptr : found;
 }
 
-// C0 and DEL, and C1 as UTF-8 has it (0xc2 0x80 to 0xc2 0x9f).
-std::string printable(std::string text) {
-  const auto byte = [&text](size_t at) { return static_cast<unsigned char>(text[at]); };
-  for (size_t at = 0; at < text.size(); ++at) {
-    const bool c1 = byte(at) == 0xc2 && at + 1 < text.size() && byte(at + 1) < 0xa0;
-    if (c1) text.replace(at, 2, "?");
-    if (byte(at) < 0x20 || byte(at) == 0x7f) text[at] = '?';
+// Replaces each control character (C0, DEL and C1) with '?'.
+std::string printable(std::string_view text) {
+  std::string result;
+  while (!text.empty()) {
+    const base::utf8::CodePoint next = base::utf8::decode_first(text);
+    const bool control = next.value < 0x20 || (next.value >= 0x7f && next.value < 0xa0);
+    result += control ? "?" : text.substr(0, next.size);
+    text.remove_prefix(next.size);
   }
-  return text;
+  return result;
 }
 
 // Texts as they are, lists with commas, anything else as JSON.
 std::string text_of(const json::Value* value) {
   if (value == nullptr) return "";
-  if (value->is_string()) return printable(std::string(value->get_string()));
+  if (value->is_string()) return printable(value->get_string());
   if (!value->is_array()) return json::write(*value);
   std::string text;
   for (const json::Value& element : value->get_array())
@@ -53,11 +56,8 @@ std::string money_of(const json::Value* money) {
   if (money == nullptr) return "";
   const json::Value* minor = at(*money, "/minor");
   if (minor == nullptr || !minor->is_int64()) return "";
-  char amount[40];
-  std::snprintf(amount, sizeof amount, "%lld.%02lld",
-                static_cast<long long>(minor->get_int64() / 100),
-                static_cast<long long>(minor->get_int64() % 100));
-  return std::string(amount) + " " + text_of(at(*money, "/currency"));
+  const std::string currency = text_of(at(*money, "/currency"));
+  return base::format_amount({currency, minor->get_int64()}) + " " + currency;
 }
 
 std::string number_of(const json::Value* number) {

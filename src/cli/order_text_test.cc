@@ -52,6 +52,13 @@ TEST(OrderText, AnAmountOfCentsHasItsZeros) {
   EXPECT_EQ(row[6].text, "out_of_stock");
 }
 
+TEST(OrderText, AmountHasTheDecimalsOfItsCurrency) {
+  const auto total = [](const char* order) { return order_list_row(parse(order))[3].text; };
+  EXPECT_EQ(total(R"({"total":{"currency":"JPY","minor":1200}})"), "1200 JPY");
+  EXPECT_EQ(total(R"({"total":{"currency":"KWD","minor":3500}})"), "3.500 KWD");
+  EXPECT_EQ(total(R"({"total":{"currency":"HUF","minor":499000}})"), "4990.00 HUF");
+}
+
 TEST(OrderText, WhatBecameOfAnOrderIsAFewSentences) {
   const auto sentences = [](const char* order) { return order_sentences(parse(order)); };
   EXPECT_THAT(sentences(R"({"id":"ord_1","status":"failed","reason":"card_declined",)"

@@ -1,5 +1,6 @@
 #include "cli/story_words.h"
 
+#include <algorithm>
 #include <array>
 
 #include "cli/order_text.h"
@@ -41,7 +42,7 @@ constexpr auto kStateWords = std::to_array<Words>({
     {"participant_paused", "cannot reach {participant}: the orders that need it wait"},
     {"participant_back", "asks {participant} again, after {paused_ms} ms"},
     {"leading", "is ready to carry orders out"},
-    {"leadership_lost", "no longer leads the executors: {why}"},
+    {"leadership_ended", "is no longer the leader, after {led_ms} ms"},
     {"executor_leader_changed", "follows another leading executor: {to}"},
     {"disk_on_reserve", "takes no new orders, its disk is nearly full"},
     {"disk_has_room", "takes new orders again, its disk has room"},
@@ -135,6 +136,13 @@ bool is_state_of_platform(std::string_view event) {
   return words_in(kStateWords, event) != nullptr;
 }
 
+std::map<std::string, std::string> log_message_templates() {
+  std::map<std::string, std::string> templates;
+  for (const Words& words : kLogWords) templates.emplace(words.name, words.text);
+  for (const Words& words : kStateWords) templates.emplace(words.name, words.text);
+  return templates;
+}
+
 std::string words_of(const LogLine& line) {
   std::string text;
   const Words* words = words_in(kLogWords, line.event);
@@ -143,12 +151,13 @@ std::string words_of(const LogLine& line) {
     text = fill_in(words->text, line);
   } else {
     text = spoken(line.event);
-    for (const auto& [name, value] : line.fields) {
+    for (const auto& [name, value] : line.fields()) {
       if (name != "order_id" && name != "more") text += ", " + spoken(name) + " " + value;
     }
   }
   if (const std::string more = line.field("more"); !more.empty())
     text += " (and " + more + " more like this)";
+  std::ranges::replace(text, '\n', ' ');
   return text;
 }
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <map>
 #include <string>
 #include <string_view>
 
@@ -21,5 +22,9 @@ std::string words_of(const ClockEvent& event);
 bool tells_of_trouble(const ClockEvent& event);
 // An event that tells of the whole platform, not of one order.
 bool is_state_of_platform(std::string_view event);
+
+// Returns the message templates of words_of() by log event name; "{name}" stands for a field.
+// Tests compare them with the log statements.
+std::map<std::string, std::string> log_message_templates();
 
 }  // namespace bookstore::cli

@@ -73,12 +73,17 @@ void add_up_options(CLI::App& command, platform::PlatformOptions& options) {
                   "primary and its synchronous standby, the shop outlives either (as before; "
                   "'private' for a new platform)")
       ->type_name("URL");
-  command.add_option("--model", options.model, "a sentence-transformers folder")
+  command
+      .add_option(
+          "--model", options.model,
+          "a sentence-transformers folder (./bookstore passes the downloaded model by default)")
       ->required()
       ->check(CLI::ExistingDirectory)
       ->type_name("DIR");
   command.add_flag("--own-model", options.own_model, "the model is not the pinned one");
-  command.add_option("--precision", options.precision, "of the model's layers: int8 is faster")
+  command
+      .add_option("--precision", options.precision,
+                  "of the model's layers: int8 is faster (with AVX-512) and almost as accurate")
       ->capture_default_str()
       ->check(CLI::IsMember({"fp32", "int8"}));
   command

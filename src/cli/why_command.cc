@@ -10,6 +10,7 @@
 #include "cli/orders_command.h"
 #include "cli/shop.h"
 #include "platform/state_dir.h"
+#include "telemetry/log_parser.h"
 #include "terminal/console.h"
 
 namespace bookstore::cli {
@@ -77,26 +78,6 @@ Known ask_platform(const std::filesystem::path& state, const std::string& order_
   if (order.ok() && order->ok()) known.order = std::move(order->body);
   add_times(known);
   return known;
-}
-
-// Of every service, the older file of each as well.
-std::vector<LogLine> read_lines(const std::filesystem::path& logs, const std::string& order_id) {
-  std::vector<LogLine> lines;
-  std::error_code ignored;
-  for (const auto& entry : std::filesystem::directory_iterator(logs, ignored)) {
-    const std::string file = entry.path().filename();
-    const std::string service = file.substr(0, file.find(".log"));
-    if (service == "platform") continue;  // all of them once more
-    const auto text = platform::read_file(entry.path());
-    if (!text.ok()) continue;
-    for (size_t at = 0; at < text->size();) {
-      const size_t end = std::min(text->find('\n', at), text->size());
-      const auto line = parse_log_line(service, std::string_view(*text).substr(at, end - at));
-      if (line && concerns(*line, order_id)) lines.push_back(*line);
-      at = end + 1;
-    }
-  }
-  return lines;
 }
 
 // While the order was on its way: from when it came, or the first line that names it, until it had
@@ -202,7 +183,9 @@ int logs_why(const std::filesystem::path& state, const std::string& order_id, bo
   }
   const base::SystemClock clock;
   const Known known = ask_platform(state, order_id, clock);
-  std::vector<LogLine> lines = read_lines(platform::StateDir(state).logs(), order_id);
+  std::vector<LogLine> lines =
+      telemetry::read_log_directory(platform::StateDir(state).logs(),
+                                    [&](const LogLine& line) { return concerns(line, order_id); });
   const bool named = std::any_of(lines.begin(), lines.end(), [](const LogLine& line) {
     return !line.field("order_id").empty();
   });

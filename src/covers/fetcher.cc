@@ -1,10 +1,8 @@
 #include "covers/fetcher.h"
 
-#include <pthread.h>
-
-#include <chrono>
 #include <utility>
 
+#include "base/backoff.h"
 #include "base/status.h"
 #include "telemetry/log.h"
 
@@ -14,7 +12,7 @@ namespace {
 constexpr base::DurationMs kLookMs = 5'000;
 constexpr base::DurationMs kDatabaseMs = 5'000;
 constexpr int64_t kTriesMax = 6;
-constexpr base::DurationMs kFirstPauseMs = 60'000;  // four times as long each time: a day in all
+constexpr base::Backoff kDownloadBackoff{.initial_ms = 60'000, .multiplier = 4};
 constexpr int kSideMax = 6'000;
 
 absl::StatusOr<PictureKind> judge(std::string_view bytes) {
@@ -29,32 +27,15 @@ absl::StatusOr<PictureKind> judge(std::string_view bytes) {
 
 Fetcher::Fetcher(postgres::Pool& pool, const base::Clock& clock, DownloadRule rule)
     : store_(pool), clock_(clock), rule_(std::move(rule)) {
-  for (size_t thread = 0; thread < kThreads; ++thread) {
-    threads_.emplace_back([this] {
-      pthread_setname_np(pthread_self(), "covers");
-      run();
-    });
+  for (base::PeriodicTask& task : tasks_) {
+    task.start({.thread_name = "covers"},
+               [this](std::stop_token) { return fetch_next() ? 0 : kLookMs; });
   }
 }
 
 Fetcher::~Fetcher() {
-  {
-    const std::lock_guard lock(mutex_);
-    stopping_ = true;
-  }
-  stop_.notify_all();
-  for (std::thread& thread : threads_) thread.join();
-}
-
-void Fetcher::run() {
-  std::unique_lock lock(mutex_);
-  while (!stopping_) {
-    lock.unlock();
-    const bool more = fetch_next();
-    lock.lock();
-    if (!more)
-      stop_.wait_for(lock, std::chrono::milliseconds(kLookMs), [this] { return stopping_; });
-  }
+  // Stops all tasks before any is joined, so that none starts another download in the meantime.
+  for (base::PeriodicTask& task : tasks_) task.request_stop();
 }
 
 bool Fetcher::fetch_next() {
@@ -75,7 +56,7 @@ bool Fetcher::fetch_next() {
 void Fetcher::refuse(const Wanted& wanted, const absl::Status& why) {
   const bool for_good = absl::IsInvalidArgument(why) || wanted.tries >= kTriesMax;
   std::optional<base::DurationMs> pause_ms;
-  if (!for_good) pause_ms = kFirstPauseMs << (2 * (wanted.tries - 1));
+  if (!for_good) pause_ms = kDownloadBackoff.delay_ms(wanted.tries - 1);
   store_.put_off(wanted, pause_ms, base::Deadline::after(clock_, kDatabaseMs)).IgnoreError();
   if (!for_good) return;
   telemetry::log(telemetry::Level::kWarning, "cover_refused",

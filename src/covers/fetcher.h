@@ -1,10 +1,8 @@
 #pragma once
 
-#include <condition_variable>
-#include <mutex>
-#include <thread>
-#include <vector>
+#include <array>
 
+#include "base/periodic_task.h"
 #include "covers/download.h"
 #include "covers/store.h"
 
@@ -25,7 +23,6 @@ class Fetcher {
  private:
   static constexpr size_t kThreads = 4;
 
-  void run();
   // False: there is nothing to do now.
   bool fetch_next();
   void refuse(const Wanted& wanted, const absl::Status& why);
@@ -33,10 +30,7 @@ class Fetcher {
   Store store_;
   const base::Clock& clock_;
   const DownloadRule rule_;
-  std::mutex mutex_;  // guards stopping_
-  std::condition_variable stop_;
-  bool stopping_ = false;
-  std::vector<std::thread> threads_;
+  std::array<base::PeriodicTask, kThreads> tasks_;
 };
 
 }  // namespace bookstore::covers

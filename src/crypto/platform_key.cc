@@ -12,6 +12,7 @@
 #include "absl/strings/str_cat.h"
 #include "base/bytes.h"
 #include "base/check.h"
+#include "base/file.h"
 #include "base/status.h"
 #include "crypto/hash.h"
 #include "crypto/seal.h"
@@ -78,34 +79,17 @@ absl::StatusOr<Secret> read_key(int fd, const std::filesystem::path& file) {
   return *std::move(key);
 }
 
-// Writes beside the place and links into it, so that nobody ever sees half a key and the first
-// of two makers wins.
-absl::Status make_key_file(const std::filesystem::path& file) {
-  const std::string temporary =
-      absl::StrCat(file.string(), ".", base::to_hex(random_bytes(8)), ".new");
-  const File out(
-      ::open(temporary.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0600));
-  if (!out.is_open()) return file_error(file, strerror(errno));
+}  // namespace
+
+absl::Status create_key_file(const std::filesystem::path& file) {
   std::string key = random_bytes(kPlatformKeySize);
   std::string text = base::to_hex(key) + "\n";
+  const absl::Status status = base::write_file(file, text, {.mode = 0600, .overwrite = false});
   secure_zero(key);
-  const ssize_t written = write(out.fd(), text.data(), text.size());
-  const bool whole = written == static_cast<ssize_t>(text.size()) && fsync(out.fd()) == 0;
   secure_zero(text);
-  if (!whole) {
-    unlink(temporary.c_str());
-    return file_error(file, "cannot be written: is the disk full?");
-  }
-  const int error = link(temporary.c_str(), file.c_str()) == 0 ? 0 : errno;
-  unlink(temporary.c_str());
-  if (error != 0 && error != EEXIST) return file_error(file, strerror(error));
-  const File folder(::open(file.parent_path().empty() ? "." : file.parent_path().c_str(),
-                           O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (folder.is_open()) fsync(folder.fd());
-  return absl::OkStatus();
+  if (status.ok() || absl::IsAlreadyExists(status)) return absl::OkStatus();
+  return file_error(file, base::view(status.message()));
 }
-
-}  // namespace
 
 std::optional<Secret> parse_key(std::string_view text) {
   if (text.ends_with('\n')) text.remove_suffix(1);
@@ -144,7 +128,7 @@ absl::StatusOr<Secret> load_platform_key(const std::filesystem::path& file, IfMi
     if (errno != ENOENT || made || if_missing == IfMissing::kRefuse) {
       return file_error(file, strerror(errno));
     }
-    BOOKSTORE_RETURN_IF_ERROR(make_key_file(file));
+    BOOKSTORE_RETURN_IF_ERROR(create_key_file(file));
   }
 }
 

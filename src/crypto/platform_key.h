@@ -21,6 +21,10 @@ enum class IfMissing { kRefuse, kMake };
 // a file that others may read, another owner, bytes that are not such a key.
 absl::StatusOr<Secret> load_platform_key(const std::filesystem::path& file, IfMissing if_missing);
 
+// Durably writes a new random key to `file` with mode 0600. If the file exists, keeps it and
+// returns OK. Returns FAILED_PRECONDITION if it cannot be written. Concurrent calls are safe.
+absl::Status create_key_file(const std::filesystem::path& file);
+
 // Any other secret of this form (an operator's token): from the file alone, never made.
 absl::StatusOr<Secret> load_key_file(const std::filesystem::path& file);
 // 64 hex digits; a line end after them is ignored.

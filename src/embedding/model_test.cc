@@ -10,6 +10,7 @@
 #include <thread>
 
 #include "base/bytes.h"
+#include "base/file.h"
 #include "crypto/hash.h"
 #include "tests/fakes/embedding/tiny_model.h"
 
@@ -44,11 +45,6 @@ void expect_near(const std::vector<float>& got, const std::vector<double>& wante
 
 void write_file(const fs::path& path, const std::string& bytes) {
   std::ofstream(path, std::ios::binary) << bytes;
-}
-
-std::string read_file(const fs::path& path) {
-  std::ifstream file(path, std::ios::binary);
-  return {std::istreambuf_iterator<char>(file), {}};
 }
 
 TEST(Model, GivesTheVectorsOfPlainArithmeticUnderEveryNaming) {
@@ -156,7 +152,7 @@ class PinnedModel : public testing::Test {
   void SetUp() override {
     const char* names[] = {"config.json", "vocab.txt", "model.safetensors"};
     for (size_t i = 0; i < files_.size(); ++i) {
-      const std::string bytes = read_file(tiny_.folder() / names[i]);
+      const std::string bytes = base::read_file(tiny_.folder() / names[i]).value();
       hashes_[i] = base::to_hex(crypto::sha256(bytes));
       files_[i] = {names[i], bytes.size(), hashes_[i]};
     }
@@ -184,7 +180,7 @@ TEST_F(PinnedModel, LoadsWhatTheManifestNamesAndSaysItInTheRevision) {
 
 TEST_F(PinnedModel, RefusesAFileOfAnotherSizeOrContent) {
   const fs::path vocab = tiny_.folder() / "vocab.txt";
-  const std::string bytes = read_file(vocab);
+  const std::string bytes = base::read_file(vocab).value();
   write_file(vocab, bytes + "x\n");
   expect_refused("vocab.txt", "it has 11 tokens instead of 10");
   write_file(vocab, bytes + "\r");
@@ -197,7 +193,7 @@ TEST_F(PinnedModel, RefusesAFileOfAnotherSizeOrContent) {
 
 TEST_F(PinnedModel, SaysWhatDiffersWhereAPersonCanSeeIt) {
   const fs::path config = tiny_.folder() / "config.json";
-  std::string bytes = read_file(config);
+  std::string bytes = base::read_file(config).value();
   bytes.replace(bytes.find("\"hidden_size\":64"), 16, "\"hidden_size\":128");
   write_file(config, bytes);
   expect_refused("config.json",
@@ -228,7 +224,7 @@ TEST_F(PinnedModel, RefusesAMissingFile) {
 
 TEST(UnpinnedModel, RefusesFilesThatDoNotFitEachOther) {
   const TinyModel tiny;
-  const std::string good = read_file(tiny.folder() / "config.json");
+  const std::string good = base::read_file(tiny.folder() / "config.json").value();
   const auto with = [&](const std::string& from, const std::string& to) {
     std::string config = good;
     config.replace(config.find(from), from.size(), to);

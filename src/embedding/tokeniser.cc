@@ -6,6 +6,7 @@
 #include <string>
 
 #include "base/check.h"
+#include "base/utf8.h"
 #include "embedding/unicode.h"
 
 namespace bookstore::embedding {
@@ -50,7 +51,7 @@ bool is_ascii(std::string_view text) {
 std::u32string Tokeniser::normalise(std::string_view text) const {
   std::u32string result;
   result.reserve(text.size());
-  for (const char32_t c : decode_utf8(text)) {
+  for (const char32_t c : base::utf8::decode(text)) {
     // Tab and line ends are control characters too, and are asked first: they separate words.
     if (c == '\t' || c == '\n' || c == '\r') {
       result.push_back(' ');

@@ -5,6 +5,7 @@
 
 #include <string>
 
+#include "base/utf8.h"
 #include "embedding/unicode.h"
 
 namespace bookstore::embedding {
@@ -136,29 +137,12 @@ TEST(Vocabulary, RefusesWhatCannotBeAVocabulary) {
   EXPECT_EQ(Vocabulary::parse("[PAD]\r\n[UNK]\r\n[CLS]\r\n[SEP]\r\n[MASK]\r\n")->size(), 5u);
 }
 
-RC_GTEST_PROP(Unicode, Utf8OfAnyTextReadsBack, ()) {
-  std::u32string text;
-  for (const auto c : *rc::gen::container<std::vector<uint32_t>>(rc::gen::inRange(0, 0x110000))) {
-    if (c < 0xD800 || c > 0xDFFF) text.push_back(c);
-  }
-  std::string bytes;
-  for (const char32_t c : text) append_utf8(c, bytes);
-  RC_ASSERT(decode_utf8(bytes) == text);
-}
-
 RC_GTEST_PROP(Unicode, AnyBytesDecodeAndOnlyGoodOnesSurvive, (const std::string& bytes)) {
-  const std::u32string text = decode_utf8(bytes);
+  const std::u32string text = base::utf8::decode(bytes);
   RC_ASSERT(text.size() <= bytes.size());
   std::string again;
-  for (const char32_t c : text) append_utf8(c, again);
-  RC_ASSERT(decode_utf8(again) == text);
-}
-
-TEST(Unicode, IllFormedUtf8NeverMakesACharacter) {
-  for (const char* bytes : {"\xC0\xAF", "\xE0\x80\xAF", "\xED\xA0\x80", "\xF4\x90\x80\x80", "\xC3",
-                            "\xF0\x9F\x98", "\x80", "\xFE"}) {
-    for (const char32_t c : decode_utf8(bytes)) EXPECT_EQ(c, 0xFFFDu) << bytes;
-  }
+  for (const char32_t c : text) base::utf8::append(c, again);
+  RC_ASSERT(base::utf8::decode(again) == text);
 }
 
 RC_GTEST_PROP(Unicode, DecomposingTwiceChangesNothing, ()) {

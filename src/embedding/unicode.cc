@@ -41,22 +41,6 @@ const Entry* find_exact(const Entry (&table)[kSize], char32_t c) {
   return entry != std::end(table) && entry->from == c ? entry : nullptr;
 }
 
-constexpr char32_t kReplacement = 0xFFFD;
-
-// How many bytes a lead byte announces and the smallest code point that needs them.
-struct Lead {
-  int length;
-  char32_t bits;
-  char32_t smallest;
-};
-Lead classify_lead(unsigned char byte) {
-  if (byte < 0x80) return {1, byte, 0};
-  if ((byte & 0xE0) == 0xC0) return {2, static_cast<char32_t>(byte & 0x1F), 0x80};
-  if ((byte & 0xF0) == 0xE0) return {3, static_cast<char32_t>(byte & 0x0F), 0x800};
-  if ((byte & 0xF8) == 0xF0) return {4, static_cast<char32_t>(byte & 0x07), 0x10000};
-  return {0, 0, 0};
-}
-
 uint8_t combining_class(char32_t c) {
   if (c < 0x300) return 0;
   const ClassRange* range = find_range(kCombiningClass, c);
@@ -83,47 +67,6 @@ void append_decomposed(char32_t c, std::u32string& out) {
 }
 
 }  // namespace
-
-std::u32string decode_utf8(std::string_view text) {
-  std::u32string out;
-  out.reserve(text.size());
-  for (size_t i = 0; i < text.size();) {
-    const Lead lead = classify_lead(static_cast<unsigned char>(text[i]));
-    char32_t c = lead.bits;
-    int read = 1;
-    while (read < lead.length && i + read < text.size() &&
-           (static_cast<unsigned char>(text[i + read]) & 0xC0) == 0x80) {
-      c = c << 6 | (static_cast<unsigned char>(text[i + read]) & 0x3F);
-      ++read;
-    }
-    const bool well_formed =
-        read == lead.length && c >= lead.smallest && c <= 0x10FFFF && !(c >= 0xD800 && c <= 0xDFFF);
-    out.push_back(well_formed ? c : kReplacement);
-    i += well_formed ? read : 1;
-  }
-  return out;
-}
-
-void append_utf8(char32_t c, std::string& out) {
-  const auto tail = [&](int shift) {
-    out.push_back(static_cast<char>(0x80 | (c >> shift & 0x3F)));
-  };
-  if (c < 0x80) {
-    out.push_back(static_cast<char>(c));
-  } else if (c < 0x800) {
-    out.push_back(static_cast<char>(0xC0 | c >> 6));
-    tail(0);
-  } else if (c < 0x10000) {
-    out.push_back(static_cast<char>(0xE0 | c >> 12));
-    tail(6);
-    tail(0);
-  } else {
-    out.push_back(static_cast<char>(0xF0 | c >> 18));
-    tail(12);
-    tail(6);
-    tail(0);
-  }
-}
 
 bool is_dropped(char32_t c) {
   return find_range(kDropped, c) != nullptr;

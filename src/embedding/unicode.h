@@ -1,15 +1,10 @@
 #pragma once
 
 #include <string>
-#include <string_view>
 
 // The few Unicode facts that the tokeniser needs, each in the Unicode version that the reference
 // tokeniser has it in (tools/make_unicode_tables.py says which). Pure; any thread.
 namespace bookstore::embedding {
-
-// Well-formed UTF-8 to code points; every ill-formed byte gives one U+FFFD, which is_dropped.
-std::u32string decode_utf8(std::string_view text);
-void append_utf8(char32_t code_point, std::string& out);
 
 // Control, format and private use characters, and U+FFFD: they vanish and join their neighbours.
 bool is_dropped(char32_t code_point);

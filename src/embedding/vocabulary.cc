@@ -4,7 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/status.h"
-#include "embedding/unicode.h"
+#include "base/utf8.h"
 
 namespace bookstore::embedding {
 namespace {
@@ -22,7 +22,7 @@ void Word::clear() {
 
 void Word::push(char32_t code_point) {
   starts.push_back(bytes.size());
-  append_utf8(code_point, bytes);
+  base::utf8::append(code_point, bytes);
 }
 
 std::vector<std::string> split_vocabulary(std::string_view text) {

@@ -58,8 +58,6 @@ Row row_of(const executor::StatusReply& status, const std::string& address,
   const executor::Member* const member = named(leader, row.id);
   if (member != nullptr && member->role() == executor::MEMBER_ROLE_LEARNER) row.role = "learner";
   if (leader != nullptr && leader->member() == row.id) row.role = "leader";
-  // An older version knows of no such number of its own; the leader has heard it.
-  if (row.reads == 0 && member != nullptr) row.reads = member->reads();
   if (status.outside() || (leader != nullptr && member == nullptr)) row.role = "outside";
   if (leader != nullptr && leader->last_index() > row.last) {
     row.behind = leader->last_index() - row.last;

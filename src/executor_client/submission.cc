@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/backoff.h"
 #include "base/check.h"
 
 namespace bookstore::executor_client {
@@ -42,7 +43,7 @@ Submission::Step Submission::submitted(std::optional<Answer> answer,
   in_flight_ = false;
   if (!answer) {
     unknown_ = true;
-    pause_ms_ = config_.pause_min_ms;
+    retries_ = 0;
     return {.kind = Kind::kAsk};
   }
   switch (*answer) {
@@ -97,8 +98,8 @@ Submission::Step Submission::look_again(base::SteadyMs now_ms) {
 
 Submission::Step Submission::pause(base::SteadyMs until_ms, base::SteadyMs now_ms) {
   if (now_ms >= until_ms) return stopped();
-  const base::DurationMs pause_ms = std::min(pause_ms_, until_ms - now_ms);
-  pause_ms_ = std::min(2 * pause_ms_, config_.pause_max_ms);
+  const base::Backoff backoff{config_.pause_min_ms, config_.pause_max_ms};
+  const base::DurationMs pause_ms = std::min(backoff.delay_ms(retries_++), until_ms - now_ms);
   return {.kind = Kind::kPause, .pause_ms = pause_ms};
 }
 

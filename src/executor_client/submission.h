@@ -55,7 +55,7 @@ class Submission {
   // An old leader that was cut off may not know yet: of several the one of the highest term leads.
   static std::optional<size_t> leader_among(const std::vector<std::optional<Probe>>& probes);
 
-  explicit Submission(Config config) : config_(config), pause_ms_(config.pause_min_ms) {}
+  explicit Submission(Config config) : config_(config) {}
 
   // `leader`: the member that is known to lead right now, if any.
   Step start(std::optional<size_t> leader, base::SteadyMs now_ms);
@@ -79,7 +79,7 @@ class Submission {
   Step ask_later(base::SteadyMs now_ms) { return pause(config_.deadline_ms, now_ms); }
 
   const Config config_;
-  base::DurationMs pause_ms_;
+  int64_t retries_ = 0;  // Pauses since the backoff was last reset.
   base::SteadyMs look_until_ms_ = 0;
   std::vector<size_t> redirected_;  // since the last probe, against a circle of hints
   std::string_view refusal_ = "no_leader";

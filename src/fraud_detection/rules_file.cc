@@ -2,11 +2,10 @@
 
 #include <algorithm>
 #include <cmath>
-#include <fstream>
-#include <sstream>
 
 #include "absl/strings/str_cat.h"
 #include "base/check.h"
+#include "base/file.h"
 #include "base/status.h"
 #include "fraud_detection/built_in_rules.h"
 #include "json/json.h"
@@ -137,14 +136,9 @@ absl::StatusOr<RuleSet> parse_rules(std::string_view text) {
 }
 
 absl::StatusOr<RuleSet> read_rules(const std::filesystem::path& file) {
-  std::ifstream stream(file, std::ios::binary);
-  std::string text(kFileBytesMax + 1, '\0');
-  stream.read(text.data(), static_cast<std::streamsize>(text.size()));
-  if (stream.gcount() == 0) {
-    return absl::InvalidArgumentError(absl::StrCat(file.string(), ": cannot be read or is empty"));
-  }
-  text.resize(static_cast<size_t>(stream.gcount()));
-  auto rules = parse_rules(text);
+  const auto text = base::read_file(file, kFileBytesMax);
+  if (!text.ok()) return absl::InvalidArgumentError(text.status().message());
+  auto rules = parse_rules(*text);
   if (rules.ok()) return rules;
   return absl::InvalidArgumentError(
       absl::StrCat(file.string(), ": ", base::str(rules.status().message())));

@@ -5,13 +5,13 @@
 
 namespace bookstore::order_executor {
 
-// Makes the directory of an executor that was no member of a group, or an empty one, that of a
-// group whose only member is the one of `config`. The log stays as it is: entries, terms and votes
-// are the same there. What changes are the snapshots, which now say who belongs to the group; a log
-// that is too young to have one gets that of its first entry. Each file is replaced whole, so a
-// crash leaves less to do for the next start. Does nothing once a member has used the directory.
-//
-// An older executor refuses the result: its snapshots are of a later version.
+// Bootstraps a single-member cluster in a data directory that holds no data yet: writes the initial
+// snapshot, whose only voter is `config.raft.id`. Does nothing if the directory holds data. Can be
+// repeated after a crash. Returns the errors of check_data_directory(). Not thread-safe.
 absl::Status adopt(Disk& disk, const Member::Config& config);
+
+// Checks the format of a data directory that no cluster member has opened yet. Returns
+// FailedPrecondition if the format is unsupported, or the disk's error. Not thread-safe.
+absl::Status check_data_directory(Disk& disk, const Member::Config& config);
 
 }  // namespace bookstore::order_executor

@@ -1,4 +1,4 @@
-// Directories that an executor left when it was no member of a group: tests/data/order_executor.
+// Tests bootstrap, the golden directories in tests/data/order_executor, and unsupported formats.
 #include "order_executor/adopt.h"
 
 #include <gtest/gtest.h>
@@ -16,13 +16,13 @@
 namespace bookstore::order_executor {
 namespace {
 
-struct OldDirectory {
+struct GoldenDirectory {
   const char* name;
-  uint64_t state_hash;  // as that version told it
+  uint64_t state_hash;  // hash of the encoded state when the directory was written
 };
-constexpr uint64_t kOldTerm = 2;
+constexpr uint64_t kGoldenTerm = 1;
 
-class AdoptTest : public testing::TestWithParam<OldDirectory> {
+class GoldenDirectoryTest : public testing::TestWithParam<GoldenDirectory> {
  protected:
   static void load(Disk& disk) {
     const std::string folder = BOOKSTORE_SOURCE_DIR "/tests/data/order_executor/";
@@ -43,8 +43,8 @@ class AdoptTest : public testing::TestWithParam<OldDirectory> {
   }
   static void check(const Replica& replica) {
     EXPECT_EQ(base::hash64(replica.machine().encode()), GetParam().state_hash);
-    EXPECT_EQ(replica.machine().format(), kFirstGroupFormat) << "its leader raises it by an entry";
-    EXPECT_GT(replica.term(), kOldTerm) << "participants have seen that one as a fence";
+    EXPECT_EQ(replica.machine().format(), 3u);
+    EXPECT_GT(replica.term(), kGoldenTerm) << "participants have seen that one as a fence";
     EXPECT_TRUE(replica.leading());
     EXPECT_EQ(replica.machine().find({"first"})->state, State::kExecuting);
     EXPECT_EQ(replica.machine().find({"second"})->state, State::kAccepted);
@@ -55,10 +55,10 @@ class AdoptTest : public testing::TestWithParam<OldDirectory> {
   std::vector<std::string> notes_;
 };
 
-TEST_P(AdoptTest, ItsOrdersGoOnInAGroupOfOne) {
+TEST_P(GoldenDirectoryTest, OpensWithItsUnfinishedOrders) {
   SimulatedDisk disk(1);
   load(disk);
-  for (uint64_t term = kOldTerm + 1; term < kOldTerm + 4; ++term) {
+  for (uint64_t term = kGoldenTerm + 1; term < kGoldenTerm + 4; ++term) {
     const auto replica = start(disk);
     ASSERT_TRUE(replica.ok()) << replica.status();
     check(**replica);
@@ -68,33 +68,14 @@ TEST_P(AdoptTest, ItsOrdersGoOnInAGroupOfOne) {
   }
 }
 
-TEST_P(AdoptTest, ItsLeaderRaisesTheFormatByAnEntryAndItStays) {
-  SimulatedDisk disk(1);
-  load(disk);
-  auto replica = start(disk);
-  ASSERT_TRUE(replica.ok()) << replica.status();
-  (*replica)->on_database_time(1, 1, 0);
-  (*replica)->step(0);
-  EXPECT_EQ((*replica)->machine().format(), kFirstGroupFormat) << "not before it is applied";
-  while (const auto write = (*replica)->next_write()) {
-    (*replica)->written(*write, (*replica)->write(*write), 0);
-  }
-  EXPECT_EQ((*replica)->machine().format(), kFormat);
-  replica->reset();
-  disk.power_loss();
-  replica = start(disk);
-  ASSERT_TRUE(replica.ok()) << replica.status();
-  EXPECT_EQ((*replica)->machine().format(), kFormat);
-}
-
-TEST_P(AdoptTest, WhereverThePowerGoesTheNextStartFinishesIt) {
+TEST_P(GoldenDirectoryTest, OpensAfterPowerLossDuringStart) {
   for (uint64_t crash_at = 0;; ++crash_at) {
     SimulatedDisk disk(crash_at);
     load(disk);
     disk.die_after(crash_at);
     (void)start(disk);
     if (!disk.died()) {
-      EXPECT_GT(crash_at, 15u);
+      EXPECT_GT(crash_at, 3u);
       break;
     }
     disk.power_loss();
@@ -104,7 +85,7 @@ TEST_P(AdoptTest, WhereverThePowerGoesTheNextStartFinishesIt) {
   }
 }
 
-TEST_P(AdoptTest, ADamagedSnapshotCostsNothingAfterItEither) {
+TEST_P(GoldenDirectoryTest, OpensWithCorruptNewestSnapshot) {
   SimulatedDisk disk(1);
   load(disk);
   ASSERT_TRUE(start(disk).ok());
@@ -118,10 +99,74 @@ TEST_P(AdoptTest, ADamagedSnapshotCostsNothingAfterItEither) {
   EXPECT_EQ(notes_.size(), 1u);
 }
 
-INSTANTIATE_TEST_SUITE_P(Old, AdoptTest,
-                         testing::Values(OldDirectory{"log_alone", 0x36fc6e3187c76bd5},
-                                         OldDirectory{"with_snapshots", 0x81e1c2e034f38a62}),
-                         [](const auto& old) { return std::string(old.param.name); });
+INSTANTIATE_TEST_SUITE_P(Format3, GoldenDirectoryTest,
+                         testing::Values(GoldenDirectory{"log_alone", 0x586fdc78b79e19fe},
+                                         GoldenDirectory{"with_snapshots", 0x636a02deb2f0cf13}),
+                         [](const auto& golden) { return std::string(golden.param.name); });
+
+// Opens a log without a snapshot or hard state files.
+std::unique_ptr<Wal> open_bare_log(Disk& disk) {
+  const auto ignore_entry = [](const LogEntry&) {};
+  Wal::Recovered recovered;
+  return Wal::open(disk, {.segment_size = 4'096}, ignore_entry, recovered).value();
+}
+
+void expect_unsupported_format(Disk& disk) {
+  const Member::Config config = Replica::Config().member;
+  const std::vector<std::string> files = disk.list().value();
+  for (const absl::Status& status : {adopt(disk, config), check_data_directory(disk, config)}) {
+    EXPECT_TRUE(absl::IsFailedPrecondition(status)) << status;
+    EXPECT_TRUE(absl::StrContains(status.message(), "unsupported format")) << status;
+  }
+  EXPECT_EQ(disk.list().value(), files);
+}
+
+TEST(Adopt, LogEntriesWithoutSnapshotOrHardStateAreRejected) {
+  SimulatedDisk disk(1);
+  ASSERT_TRUE(open_bare_log(disk)->append(std::nullopt, {{1, 1, encode_entry({1, Time{}})}}).ok());
+  expect_unsupported_format(disk);
+}
+
+TEST(Adopt, SnapshotOfVersionOneIsRejected) {
+  SimulatedDisk disk(1);
+  ASSERT_TRUE(SnapshotStore(disk).save({.index = 9, .term = 1, .state = "x", .version = 1}).ok());
+  expect_unsupported_format(disk);
+}
+
+// Commit cf6854a creates the log before the initial snapshot, and can crash between the two.
+TEST(Adopt, LogWithoutEntriesIsBootstrapped) {
+  SimulatedDisk disk(1);
+  open_bare_log(disk);
+  Replica::Config config;
+  config.member.log.segment_size = 4'096;
+  ASSERT_TRUE(adopt(disk, config.member).ok());
+  base::SeededRandom random(1);
+  std::vector<std::string> notes;
+  const auto replica = Replica::start(disk, config, random, 0, notes);
+  ASSERT_TRUE(replica.ok()) << replica.status();
+  EXPECT_TRUE((*replica)->leading());
+}
+
+TEST(Adopt, LeaderRaisesAnOlderFormatDurablyByAnEntry) {
+  SimulatedDisk disk(1);
+  ASSERT_TRUE(
+      GroupLog::found(disk, {.voters = {1}}, OrderMachine(kFirstGroupFormat).encode()).ok());
+  Replica::Config config;
+  config.member.log.segment_size = 4'096;
+  base::SeededRandom random(1);
+  std::vector<std::string> notes;
+  auto replica = Replica::start(disk, config, random, 0, notes).value();
+  replica->on_database_time(1, 1, 0);
+  replica->step(0);
+  EXPECT_EQ(replica->machine().format(), kFirstGroupFormat) << "the entry is not applied yet";
+  while (const auto write = replica->next_write()) {
+    replica->written(*write, replica->write(*write), 0);
+  }
+  EXPECT_EQ(replica->machine().format(), kFormat);
+  replica.reset();
+  disk.power_loss();
+  EXPECT_EQ(Replica::start(disk, config, random, 0, notes).value()->machine().format(), kFormat);
+}
 
 TEST(Adopt, AnEmptyDirectoryIsThatOfANewShop) {
   for (uint64_t crash_at = 0;; ++crash_at) {

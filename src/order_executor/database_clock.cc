@@ -1,7 +1,5 @@
 #include "order_executor/database_clock.h"
 
-#include <chrono>
-
 #include "base/free_space.h"
 
 namespace bookstore::order_executor {
@@ -18,26 +16,10 @@ constexpr postgres::Statement kNow{
 DatabaseClock::DatabaseClock(postgres::Pool& pool, const base::Clock& clock, OnReading on_reading)
     : pool_(pool), clock_(clock), on_reading_(std::move(on_reading)) {
   ask();
-  thread_ = std::thread([this] { run(); });
-}
-
-DatabaseClock::~DatabaseClock() {
-  {
-    const std::lock_guard lock(mutex_);
-    stopping_ = true;
-    stop_.notify_all();
-  }
-  thread_.join();
-}
-
-void DatabaseClock::run() {
-  std::unique_lock lock(mutex_);
-  const std::chrono::milliseconds interval(kIntervalMs);
-  while (!stop_.wait_for(lock, interval, [this] { return stopping_; })) {
-    lock.unlock();
+  task_.start({.initial_delay_ms = kIntervalMs}, [this](std::stop_token) {
     ask();
-    lock.lock();
-  }
+    return kIntervalMs;
+  });
 }
 
 void DatabaseClock::ask() {

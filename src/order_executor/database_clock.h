@@ -1,11 +1,9 @@
 #pragma once
 
-#include <condition_variable>
 #include <functional>
-#include <mutex>
-#include <thread>
 
 #include "base/clock.h"
+#include "base/periodic_task.h"
 #include "order_executor/node.h"
 #include "postgres/pool.h"
 
@@ -22,21 +20,16 @@ class DatabaseClock {
 
   // All outlive this.
   DatabaseClock(postgres::Pool& pool, const base::Clock& clock, OnReading on_reading);
-  ~DatabaseClock();
   DatabaseClock(const DatabaseClock&) = delete;
   DatabaseClock& operator=(const DatabaseClock&) = delete;
 
  private:
-  void run();
   void ask();
 
   postgres::Pool& pool_;
   const base::Clock& clock_;
   const OnReading on_reading_;
-  std::mutex mutex_;  // guards stopping_
-  std::condition_variable stop_;
-  bool stopping_ = false;
-  std::thread thread_;
+  base::PeriodicTask task_;
 };
 
 }  // namespace bookstore::order_executor

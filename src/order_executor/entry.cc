@@ -9,7 +9,6 @@ namespace {
 using base::ByteReader;
 using base::ByteWriter;
 
-constexpr uint8_t kOldestFormat = 1;
 // Far above any legal message; a damaged count must not become an allocation.
 constexpr uint64_t kLinesMax = 1'000;
 
@@ -89,7 +88,7 @@ struct Encoder {
 
 class Decoder {
  public:
-  Decoder(ByteReader& in, uint8_t format) : in_(in), format_(format) {}
+  explicit Decoder(ByteReader& in) : in_(in) {}
 
   // Empty when a value is outside its range; running out of bytes shows in the reader.
   std::optional<Command> command(uint8_t tag) {
@@ -200,9 +199,7 @@ class Decoder {
     expect(count <= kBatchMax);
     Retire c;
     for (uint64_t i = 0; in_range_ && in_.ok() && i < count; ++i) {
-      RetiredOrder order{id(), 0};
-      if (format_ >= 2) order.accept_before_ms = static_cast<base::WallMs>(in_.u64());
-      c.orders.push_back(std::move(order));
+      c.orders.push_back({id(), static_cast<base::WallMs>(in_.u64())});
     }
     return c;
   }
@@ -224,7 +221,6 @@ class Decoder {
   void expect(bool condition) { in_range_ = in_range_ && condition; }
 
   ByteReader& in_;
-  const uint8_t format_;
   bool in_range_ = true;
 };
 
@@ -247,11 +243,11 @@ std::string encode_entry(const Entry& entry, uint32_t format) {
 std::optional<Entry> decode_entry(std::string_view bytes) {
   ByteReader in(bytes);
   const uint8_t format = in.u8();
-  if (format < kOldestFormat || format > kFormat) return std::nullopt;
+  if (format < kFirstGroupFormat || format > kFormat) return std::nullopt;
   const uint8_t tag = in.u8();
   Entry entry;
   entry.time_ms = static_cast<base::WallMs>(in.u64());
-  auto command = Decoder(in, format).command(tag);
+  auto command = Decoder(in).command(tag);
   if (!command || !in.finished()) return std::nullopt;
   entry.command = std::move(*command);
   return entry;

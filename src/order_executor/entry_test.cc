@@ -93,15 +93,12 @@ TEST(Entry, CutOrExtendedBytesAreRefused) {
   }
 }
 
-TEST(Entry, ARetireOfTheFirstVersionNamesNoTimes) {
-  // version 1, tag 8, time 5, one id "a"
-  const std::string bytes(
-      "\x01\x08\x05\0\0\0\0\0\0\0\x01\x01"
-      "a",
-      13);
-  const auto entry = decode_entry(bytes);
-  ASSERT_TRUE(entry.has_value());
-  EXPECT_EQ(*entry, (Entry{5, Retire{{{{"a"}, 0}}}}));
+TEST(Entry, UnsupportedFormatIsRejected) {
+  std::string bytes = encode_entry({5, Time{}});
+  for (const uint32_t format : {kFirstGroupFormat - 1, kFormat + 1}) {
+    bytes[0] = static_cast<char>(format);
+    EXPECT_FALSE(decode_entry(bytes)) << format;
+  }
 }
 
 TEST(Entry, RandomBytesAreRefusedOrAreAnEntry) {

@@ -9,13 +9,12 @@ namespace bookstore::order_executor {
 
 // What all members of a group have to understand alike has one number: the bytes of entries and of
 // the machine's state, what the hash of a state covers, and what an entry does. A version reads
-// every format up to kFormat and writes the group's own, which rises by an entry (Raise) once every
-// member reads the next: docs/adr/0041.
+// kFirstGroupFormat to kFormat and writes the group's own, which rises by an entry (Raise) once
+// every member reads the next: docs/adr/0043.
 //
 // Whoever changes any of it raises kFormat, keeps the old way for groups of a lower format, and
 // adds a line here.
-//   1  a Retire named no accept_before: only in logs from before groups
-//   2  the first of groups
+//   2  the oldest supported format; the simulator tests rolling upgrades from it
 //   3  the state knows its format, and its bytes end with its hash
 inline constexpr uint32_t kFirstGroupFormat = 2;
 inline constexpr uint32_t kFormat = 3;

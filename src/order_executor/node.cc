@@ -32,7 +32,8 @@ absl::Status Node::start(OnTransitions on_transitions, OnFatal on_fatal,
   const base::SteadyMs begun_ms = clock_.steady_ms();
   BOOKSTORE_ASSIGN_OR_RETURN(const std::string differed, give_up_wrong_state(*disk_));
   if (!differed.empty()) notes.push_back(differed);
-  if (!config_.joins) BOOKSTORE_RETURN_IF_ERROR(adopt(*disk_, config_.replica.member));
+  BOOKSTORE_RETURN_IF_ERROR(config_.joins ? check_data_directory(*disk_, config_.replica.member)
+                                          : adopt(*disk_, config_.replica.member));
   BOOKSTORE_CRASH_BEFORE(kLeadEntry);
   BOOKSTORE_ASSIGN_OR_RETURN(
       replica_, Replica::start(*disk_, config_.replica, random_, clock_.steady_ms(), notes));

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "base/backoff.h"
 #include "base/crash_point.h"
 #include "base/status.h"
 #include "telemetry/log.h"
@@ -68,7 +69,7 @@ std::vector<orders::Transition> Projector::next_batch() {
   std::unique_lock lock(mutex_);
   if (failures_in_a_row_ > 0) {
     const base::DurationMs pause_ms =
-        std::min(config_.retry_max_ms, config_.retry_min_ms << std::min(failures_in_a_row_, 6u));
+        base::Backoff{config_.retry_min_ms, config_.retry_max_ms}.delay_ms(failures_in_a_row_);
     changed_.wait_for(lock, milliseconds(pause_ms), [this] { return stopping_; });
   }
   changed_.wait(lock, [this] { return stopping_ || !waiting_.empty(); });

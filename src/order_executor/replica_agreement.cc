@@ -1,5 +1,5 @@
 // What members must agree on beside their log: the format that they write, and the state that it
-// gives them (docs/adr/0041).
+// gives them (docs/adr/0043).
 #include <algorithm>
 
 #include "base/status.h"

@@ -253,6 +253,7 @@ TEST(Replica, EachStartIsATermOfItsOwnAlsoWhenItsBatchHadToBeCut) {
 TEST(Replica, AnEntryOfALaterVersionStopsTheStart) {
   SimulatedDisk disk(1);
   base::SeededRandom random(1);
+  ASSERT_TRUE(adopt(disk, small().member).ok());
   {
     Wal::Recovered recovered;
     auto wal = Wal::open(
@@ -268,6 +269,7 @@ TEST(Replica, AnEntryOfALaterVersionStopsTheStart) {
 TEST(Replica, WhoCannotReadTheGroupsFormatSaysWhichVersionCan) {
   SimulatedDisk disk(1);
   base::SeededRandom random(1);
+  ASSERT_TRUE(adopt(disk, small().member).ok());
   {
     Wal::Recovered recovered;
     auto wal = Wal::open(

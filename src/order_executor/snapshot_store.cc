@@ -135,10 +135,10 @@ absl::StatusOr<std::optional<Snapshot>> SnapshotStore::read(uint64_t index) {
   if (!in.ok() || header_sum != base::hash64(std::string_view(bytes).substr(0, kHeaderSize - 8))) {
     return std::nullopt;
   }
-  if (snapshot.version == 0 || snapshot.version > Snapshot::kVersion) {
+  if (snapshot.version != Snapshot::kVersion) {
     return absl::FailedPreconditionError(
-        absl::StrCat("the snapshot ", name, " has version ", snapshot.version,
-                     ", which this executor cannot read: start the newer one that made it"));
+        absl::StrCat("the snapshot ", name, " has an unsupported format: it has version ",
+                     snapshot.version, ", and this executor reads version ", Snapshot::kVersion));
   }
   bytes.erase(0, kHeaderSize);
   if (snapshot.index != index || bytes.size() != size || base::hash64(bytes) != state_sum) {

@@ -14,7 +14,6 @@ namespace bookstore::order_executor {
 
 // The state after entry `index` of the log, which was of `term`.
 struct Snapshot {
-  // 1: OrderMachine::encode(), from when an executor was no member of a group (adopt.h).
   static constexpr uint32_t kVersion = 2;
 
   uint64_t index = 0;
@@ -37,7 +36,7 @@ class SnapshotStore {
     std::vector<std::string> damaged;  // newer files that cannot
     std::vector<uint64_t> indexes;     // of the files that are there and not damaged, ascending
   };
-  // FailedPrecondition for a snapshot of a later version.
+  // FailedPrecondition for a snapshot of any other version than kVersion.
   absl::StatusOr<Loaded> load();
   // Renames files that load() called damaged, so that nobody counts on them again.
   absl::Status set_aside(const std::vector<std::string>& damaged);

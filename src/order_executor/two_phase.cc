@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "base/backoff.h"
 #include "base/bytes.h"
 #include "base/check.h"
 #include "base/status.h"
@@ -335,9 +336,7 @@ void TwoPhase::try_again(Work& work, base::SteadyMs now_ms) const {
 }
 
 base::DurationMs TwoPhase::back_off(uint32_t tries) const {
-  base::DurationMs delay_ms = config_.retry_min_ms;
-  for (uint32_t i = 0; i < tries && delay_ms < config_.retry_max_ms; ++i) delay_ms *= 2;
-  return std::min(delay_ms, config_.retry_max_ms);
+  return base::Backoff{config_.retry_min_ms, config_.retry_max_ms}.delay_ms(tries);
 }
 
 std::optional<Progress> TwoPhase::progress(const base::OrderId& id, base::SteadyMs now_ms) const {

@@ -32,18 +32,18 @@ constexpr Statement kOrder{
 
 // A history of an attempt whose checks came to nothing is another execution.
 constexpr Statement kHistories{
-    "SELECT e.host, e.events FROM orders.event e JOIN orders.orders o USING (order_id) "
+    "SELECT e.events FROM orders.event e JOIN orders.orders o USING (order_id) "
     "WHERE e.order_id = $1 AND (e.attempt = 0 OR e.attempt >= coalesce(o.checked_attempt, "
     "o.attempt))"};
 
 constexpr Statement kAbandoned{
-    "SELECT e.attempt, e.host, e.events FROM orders.event e JOIN orders.orders o USING (order_id) "
+    "SELECT e.attempt, e.events FROM orders.event e JOIN orders.orders o USING (order_id) "
     "WHERE e.order_id = $1 AND e.attempt BETWEEN 1 AND coalesce(o.checked_attempt, o.attempt) - 1 "
     "ORDER BY e.attempt DESC LIMIT 100"};
 
 // Adds the events of one row.
 absl::Status add_events(const Row& row, std::vector<causality::Event>& events) {
-  auto decoded = causality::decode_bundles(row.text("host"), row.bytes("events"));
+  auto decoded = causality::decode_bundles(row.bytes("events"));
   if (!decoded) return absl::DataLossError("a stored history is damaged");
   for (causality::Event& event : *decoded) events.push_back(std::move(event));
   return absl::OkStatus();

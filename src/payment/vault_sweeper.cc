@@ -1,8 +1,5 @@
 #include "payment/vault_sweeper.h"
 
-#include <algorithm>
-#include <chrono>
-
 #include "base/crash_point.h"
 #include "base/status.h"
 #include "telemetry/log.h"
@@ -31,29 +28,13 @@ constexpr postgres::Statement kSweep{
 
 }  // namespace
 
-VaultSweeper::VaultSweeper(postgres::Pool& pool, Config config)
-    : pool_(pool),
-      config_(config),
-      next_ms_(pool.clock().steady_ms() + config.every_ms),
-      thread_([this] { run(); }) {}
-
-VaultSweeper::~VaultSweeper() {
-  {
-    const std::lock_guard lock(mutex_);
-    stopping_ = true;
-  }
-  wake_.notify_all();
-  thread_.join();
+VaultSweeper::VaultSweeper(postgres::Pool& pool, Config config) : pool_(pool), config_(config) {
+  task_.start({.initial_delay_ms = config.every_ms},
+              [this](std::stop_token) { return scheduled_sweep(); });
 }
 
 void VaultSweeper::payment_ended() {
-  {
-    const std::lock_guard lock(mutex_);
-    const base::SteadyMs soon = pool_.clock().steady_ms() + config_.after_end_ms;
-    if (soon >= next_ms_) return;
-    next_ms_ = soon;
-  }
-  wake_.notify_all();
+  task_.wake(config_.after_end_ms);
 }
 
 absl::StatusOr<VaultSweeper::Swept> VaultSweeper::sweep(base::Deadline deadline) {
@@ -71,7 +52,7 @@ absl::StatusOr<VaultSweeper::Swept> VaultSweeper::sweep(base::Deadline deadline)
     const std::lock_guard lock(mutex_);
     counters_.swept.ended += static_cast<uint64_t>(ended);
     counters_.swept.unnamed += static_cast<uint64_t>(unnamed);
-    if (ended + unnamed < config_.rows_max || stopping_) return all;
+    if (ended + unnamed < config_.rows_max || task_.stop_requested()) return all;
   }
 }
 
@@ -80,25 +61,17 @@ VaultSweeper::Counters VaultSweeper::counters() const {
   return counters_;
 }
 
-void VaultSweeper::run() {
-  std::unique_lock lock(mutex_);
-  for (;;) {
-    const base::Clock& clock = pool_.clock();
-    const base::DurationMs wait_ms = next_ms_ - clock.steady_ms();
-    if (stopping_) return;
-    if (wait_ms > 0) {
-      wake_.wait_for(lock, std::chrono::milliseconds(wait_ms));
-      continue;
-    }
-    next_ms_ = clock.steady_ms() + config_.every_ms;
-    lock.unlock();
-    const auto swept = sweep(base::Deadline::after(clock, kSweepMs));
-    lock.lock();
-    if (swept.ok()) continue;
+// Returns the delay until the next sweep. The interval is measured from start to start.
+base::DurationMs VaultSweeper::scheduled_sweep() {
+  const base::Clock& clock = pool_.clock();
+  const base::SteadyMs next_ms = clock.steady_ms() + config_.every_ms;
+  if (const auto swept = sweep(base::Deadline::after(clock, kSweepMs)); !swept.ok()) {
+    const std::lock_guard lock(mutex_);
     ++counters_.failures;
     telemetry::log(telemetry::Level::kWarning, "vault_sweep_failed",
                    {{"error", base::describe(swept.status())}});
   }
+  return next_ms - clock.steady_ms();
 }
 
 }  // namespace bookstore::payment

@@ -1,13 +1,12 @@
 #pragma once
 
-#include <condition_variable>
 #include <cstdint>
 #include <mutex>
-#include <thread>
 
 #include "absl/status/statusor.h"
 #include "base/clock.h"
 #include "base/deadline.h"
+#include "base/periodic_task.h"
 #include "postgres/pool.h"
 
 namespace bookstore::payment {
@@ -35,7 +34,6 @@ class VaultSweeper {
   };
   // `pool` outlives it.
   VaultSweeper(postgres::Pool& pool, Config config);
-  ~VaultSweeper();
   VaultSweeper(const VaultSweeper&) = delete;
   VaultSweeper& operator=(const VaultSweeper&) = delete;
 
@@ -46,16 +44,13 @@ class VaultSweeper {
   Counters counters() const;
 
  private:
-  void run();
+  base::DurationMs scheduled_sweep();
 
   postgres::Pool& pool_;
   const Config config_;
-  mutable std::mutex mutex_;  // guards what follows
-  std::condition_variable wake_;
-  bool stopping_ = false;
-  base::SteadyMs next_ms_;  // when the thread sweeps
+  mutable std::mutex mutex_;  // guards counters_
   Counters counters_;
-  std::thread thread_;
+  base::PeriodicTask task_;
 };
 
 }  // namespace bookstore::payment

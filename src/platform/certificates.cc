@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
+#include "base/file.h"
 #include "base/status.h"
 #include "contracts/callers.h"
 #include "crypto/certificate.h"
-#include "platform/state_dir.h"
 
 namespace bookstore::platform {
 namespace {
@@ -18,8 +18,8 @@ absl::StatusOr<crypto::Identity> provide_authority(const std::filesystem::path& 
   if (!std::filesystem::exists(certificate, ignored)) {
     BOOKSTORE_ASSIGN_OR_RETURN(crypto::Identity made,
                                crypto::make_authority("Bookstore", kAuthorityDays));
-    BOOKSTORE_RETURN_IF_ERROR(write_file(key, std::string(made.key.reveal()), 0600));
-    BOOKSTORE_RETURN_IF_ERROR(write_file(certificate, made.certificate, 0600));
+    BOOKSTORE_RETURN_IF_ERROR(base::write_file(key, made.key.reveal(), {.mode = 0600}));
+    BOOKSTORE_RETURN_IF_ERROR(base::write_file(certificate, made.certificate, {.mode = 0600}));
     return made;
   }
   if (!std::filesystem::exists(key, ignored)) {
@@ -29,9 +29,9 @@ absl::StatusOr<crypto::Identity> provide_authority(const std::filesystem::path& 
         "back from where it is kept, or name an empty folder for a new authority");
   }
   crypto::Identity authority;
-  BOOKSTORE_ASSIGN_OR_RETURN(std::string key_text, read_file(key));
+  BOOKSTORE_ASSIGN_OR_RETURN(std::string key_text, base::read_file(key));
   authority.key = crypto::Secret(std::move(key_text));
-  BOOKSTORE_ASSIGN_OR_RETURN(authority.certificate, read_file(certificate));
+  BOOKSTORE_ASSIGN_OR_RETURN(authority.certificate, base::read_file(certificate));
   return authority;
 }
 
@@ -48,9 +48,9 @@ absl::Status make_certificates(const std::filesystem::path& folder, int days) {
   for (const std::string_view role : contracts::kRoles) {
     BOOKSTORE_ASSIGN_OR_RETURN(const crypto::Identity issued,
                                crypto::issue(authority, contracts::certificate_name(role), days));
-    BOOKSTORE_RETURN_IF_ERROR(write_file(certificate_files(folder, role).certificate,
-                                         std::string(issued.key.reveal()) + issued.certificate,
-                                         0600));
+    BOOKSTORE_RETURN_IF_ERROR(
+        base::write_file(certificate_files(folder, role).certificate,
+                         std::string(issued.key.reveal()) + issued.certificate, {.mode = 0600}));
   }
   return absl::OkStatus();
 }

@@ -4,10 +4,10 @@
 #include <gtest/gtest.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "base/status.h"
 #include "contracts/callers.h"
 #include "crypto/certificate.h"
-#include "platform/state_dir.h"
 
 namespace bookstore::platform {
 namespace {
@@ -18,7 +18,9 @@ using ::testing::HasSubstr;
 class CertificatesTest : public ::testing::Test {
  protected:
   ~CertificatesTest() override { std::filesystem::remove_all(folder_); }
-  std::string text(const std::string& file) const { return read_file(folder_ / file).value(); }
+  std::string text(const std::string& file) const {
+    return base::read_file(folder_ / file).value();
+  }
 
   const base::SystemClock clock_;
   const std::filesystem::path folder_ =

@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/check.h"
+#include "base/file.h"
 #include "base/status.h"
 #include "json/json.h"
 #include "platform/layout.h"
@@ -33,15 +34,6 @@ uint16_t port_of(const json::Value* address) {
 
 std::string text_of(const json::Value* value) {
   return value != nullptr && value->is_string() ? std::string(value->get_string()) : std::string();
-}
-
-// An earlier version did not say. Its private database is known by the folder of its socket.
-bool names_outside_database(const json::Object& file) {
-  if (const json::Value* said = file.if_contains("database_is_outside")) return *said == true;
-  const std::string url = text_of(file.if_contains("database"));
-  const bool is_private = url.starts_with("postgresql://bookstore@/bookstore?host=") &&
-                          url.find("/bookstore-") != std::string::npos;
-  return !url.empty() && !is_private;
 }
 
 }  // namespace
@@ -118,24 +110,28 @@ absl::Status write_endpoints(const std::filesystem::path& path, const Endpoints&
   if (!endpoints.failure_policy.empty()) document["failure_policy"] = endpoints.failure_policy;
   document["database_is_outside"] = endpoints.database_is_outside;
   document["options"] = json::Array(endpoints.options.begin(), endpoints.options.end());
-  return write_file(path, json::write(document) + "\n", 0600);
+  return base::write_file(path, json::write(document) + "\n", {.mode = 0600});
 }
 
 absl::StatusOr<Endpoints> read_endpoints(const std::filesystem::path& path) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const std::string text, read_file(path));
+  BOOKSTORE_ASSIGN_OR_RETURN(const std::string text, base::read_file(path));
   const auto document = json::parse(text);
   if (!document.ok() || !document->is_object()) return damaged(path);
   const json::Object& object = document->get_object();
+  const json::Value* database_is_outside = object.if_contains("database_is_outside");
+  if (database_is_outside == nullptr && object.contains("database")) {
+    return absl::FailedPreconditionError(
+        path.string() + " has an unsupported format: an older version wrote this state folder");
+  }
+  if (database_is_outside == nullptr) return damaged(path);
   Endpoints endpoints{.http_port = port_of(object.if_contains("http")),
                       .database = text_of(object.if_contains("database")),
-                      .database_is_outside = names_outside_database(object),
+                      .database_is_outside = *database_is_outside == true,
                       .key_file = text_of(object.if_contains("key_file")),
                       .admin_token_file = text_of(object.if_contains("admin_token_file")),
                       .certificates = text_of(object.if_contains("certificates")),
                       .failure_policy = text_of(object.if_contains("failure_policy"))};
-  // A platform of an earlier version did not write it.
-  if (std::string precision = text_of(object.if_contains("precision")); !precision.empty())
-    endpoints.precision = std::move(precision);
+  endpoints.precision = text_of(object.if_contains("precision"));
   if (const json::Value* options = object.if_contains("options"); options && options->is_array())
     for (const json::Value& option : options->get_array())
       endpoints.options.push_back(text_of(&option));

@@ -49,6 +49,7 @@ struct Endpoints {
 
 // The file may hold a password of an outside database: for its owner alone.
 absl::Status write_endpoints(const std::filesystem::path& path, const Endpoints& endpoints);
+// Returns DataLoss for a damaged file and FailedPrecondition for an unsupported format.
 absl::StatusOr<Endpoints> read_endpoints(const std::filesystem::path& path);
 // The endpoints of the platform that runs in this folder; one sentence when none does.
 absl::StatusOr<Endpoints> running_endpoints(const StateDir& state);

@@ -3,9 +3,10 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <fstream>
 
 #include "base/clock.h"
-#include "json/json.h"
+#include "base/file.h"
 #include "platform/services.h"
 #include "platform/state_dir.h"
 
@@ -32,18 +33,9 @@ Endpoints several(int orchestrators) {
           .options = {"--tls", "--checkers 2"}};
 }
 
-TEST_F(EndpointsFile, OfAnEarlierVersionStillLeadsToTheShopsDatabase) {
-  for (const auto& [url, outside] :
-       {std::pair{"postgresql://bookstore@/bookstore?host=/run/bookstore-0123456789ab", false},
-        {"postgresql://bookstore@/bookstore?host=/run/postgresql", true},
-        {"postgresql://db1,db2/shop", true}}) {
-    ASSERT_TRUE(write_endpoints(path_, several(1)).ok());
-    json::Object earlier = json::parse(*read_file(path_))->as_object();
-    earlier.erase("database_is_outside");
-    earlier["database"] = url;
-    ASSERT_TRUE(write_file(path_, json::write(earlier), 0600).ok());
-    EXPECT_EQ(read_endpoints(path_)->database_is_outside, outside) << url;
-  }
+TEST_F(EndpointsFile, OlderFormatIsRejected) {
+  std::ofstream(path_) << R"({"http":"http://127.0.0.1:8080","database":"d","services":{}})";
+  EXPECT_EQ(read_endpoints(path_).status().code(), absl::StatusCode::kFailedPrecondition);
 }
 
 TEST_F(EndpointsFile, BringsBackWhatWasWritten) {
@@ -54,17 +46,6 @@ TEST_F(EndpointsFile, BringsBackWhatWasWritten) {
     ASSERT_TRUE(read.ok()) << read.status();
     EXPECT_EQ(*read, written);
   }
-}
-
-TEST_F(EndpointsFile, OfAPlatformThatKnewOneOrchestratorOnlyMeansOne) {
-  ASSERT_TRUE(write_file(path_, R"({"http":"http://127.0.0.1:8080","database":"d","key_file":"k",)"
-                                R"("services":{"payment":{"grpc":"127.0.0.1:7105"}}})")
-                  .ok());
-  const auto read = read_endpoints(path_);
-  ASSERT_TRUE(read.ok()) << read.status();
-  EXPECT_EQ(read->orchestrators, 1);
-  EXPECT_EQ(read->precision, "fp32");
-  EXPECT_EQ(read->http_url(), "http://127.0.0.1:8080");
 }
 
 TEST(Services, SeveralOrchestratorsDifferInNamePortAndClockHost) {

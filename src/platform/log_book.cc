@@ -7,6 +7,8 @@
 #include <array>
 #include <cerrno>
 
+#include "telemetry/log_parser.h"
+
 namespace bookstore::platform {
 namespace {
 
@@ -20,6 +22,18 @@ void write_or_drop(int fd, std::string_view text) {
     if (written <= 0) return;
     text.remove_prefix(static_cast<size_t>(written));
   }
+}
+
+enum class LineKind { kError, kRoutine, kUnknown };
+
+// Classifies a line in the services' log format or in PostgreSQL's.
+LineKind classify_line(std::string_view line) {
+  if (const auto parsed = telemetry::parse_log_line("", line))
+    return parsed->level == "error" ? LineKind::kError : LineKind::kRoutine;
+  const auto has = [&](std::string_view tag) { return line.find(tag) != std::string_view::npos; };
+  if (has("FATAL:  ") || has("PANIC:  ")) return LineKind::kError;
+  if (has("LOG:  ") || has("DETAIL:  ") || has("HINT:  ")) return LineKind::kRoutine;
+  return LineKind::kUnknown;
 }
 
 std::string padded(std::string name) {
@@ -95,6 +109,7 @@ void LogBook::note(const std::string& name, std::string_view line) {
 
 void LogBook::write_line(const std::string& name, Service& from, std::string_view line) {
   if (!line.empty()) from.last_line = std::string(line);
+  if (classify_line(line) == LineKind::kError) from.last_error_line = std::string(line);
   const std::string text = std::string(line) + "\n";
   from.file.append(text);
   platform_.append(padded(name) + " | " + text);
@@ -118,6 +133,15 @@ std::string LogBook::last_line(const std::string& name) const {
   const auto entry = services_.find(name);
   if (entry == services_.end()) return "";
   return entry->second.partial.empty() ? entry->second.last_line : entry->second.partial;
+}
+
+std::string LogBook::failure_line(const std::string& name) const {
+  std::string last = last_line(name);
+  // Output in an unknown format is usually a crash message.
+  if (classify_line(last) != LineKind::kRoutine) return last;
+  const std::lock_guard lock(mutex_);
+  const std::string& error = services_.at(name).last_error_line;
+  return error.empty() ? last : error;
 }
 
 }  // namespace bookstore::platform

@@ -47,12 +47,16 @@ class LogBook {
   void show_on(int fd, bool coloured);
   // The newest line that is not empty: what a service that died said last.
   std::string last_line(const std::string& service) const;
+  // Returns the line that best explains why `service` exited: its latest error line if routine
+  // messages (such as those of a shutdown) came last, and otherwise last_line().
+  std::string failure_line(const std::string& service) const;
 
  private:
   struct Service {
     BoundedFile file;
     std::string partial;  // a line that has not ended
     std::string last_line;
+    std::string last_error_line;
     int colour = 0;
   };
   Service& service(const std::string& name);

@@ -3,8 +3,8 @@
 #include <gtest/gtest.h>
 
 #include <filesystem>
-#include <fstream>
-#include <sstream>
+
+#include "base/file.h"
 
 namespace bookstore::platform {
 namespace {
@@ -19,9 +19,7 @@ class LogBookTest : public testing::Test {
   }
   ~LogBookTest() override { fs::remove_all(folder_); }
   std::string text(const std::string& file) const {
-    std::ostringstream out;
-    out << std::ifstream(folder_ / file).rdbuf();
-    return out.str();
+    return base::read_file(folder_ / file).value_or("");
   }
   const fs::path folder_;
 };
@@ -44,6 +42,24 @@ TEST_F(LogBookTest, OurOwnNotesAreNotAServicesLastWords) {
   book.append("payment", "cannot open the key file\n");
   book.note("payment", "exit code 1; starting it again in 100 ms");
   EXPECT_EQ(book.last_line("payment"), "cannot open the key file");
+}
+
+TEST_F(LogBookTest, FailureLineSkipsPostgresShutdownMessages) {
+  LogBook book(folder_);
+  book.append("postgres", "[7] FATAL:  bad setting\n[7] HINT:  Fix it.\n[7] LOG:  shut down\n");
+  EXPECT_EQ(book.failure_line("postgres"), "[7] FATAL:  bad setting");
+}
+
+TEST_F(LogBookTest, FailureLinePrefersCrashMessageToEarlierError) {
+  LogBook book(folder_);
+  book.append("payment", "ts=T level=error event=failure_policy_refused\ncheck failed: x > 0\n");
+  EXPECT_EQ(book.failure_line("payment"), "check failed: x > 0");
+}
+
+TEST_F(LogBookTest, FailureLineWithoutErrorIsLastLine) {
+  LogBook book(folder_);
+  book.append("payment", "ts=T level=info event=started\n");
+  EXPECT_EQ(book.failure_line("payment"), "ts=T level=info event=started");
 }
 
 TEST_F(LogBookTest, FilesAreBoundedAndTheNewestLinesAreKept) {

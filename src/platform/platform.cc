@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_join.h"
 #include "absl/strings/strip.h"
+#include "base/file.h"
 #include "base/status.h"
 #include "base/trouble.h"
 #include "catalogue/import.h"
@@ -98,7 +99,7 @@ Platform::~Platform() {
 }
 
 absl::Status Platform::start() {
-  recall_last_run();
+  BOOKSTORE_RETURN_IF_ERROR(recall_last_run());
   // Before there is a folder that a refused start would leave behind.
   BOOKSTORE_RETURN_IF_ERROR(check_policy());
   if (!std::filesystem::exists(state_.path())) BOOKSTORE_RETURN_IF_ERROR(check_http_ports());
@@ -112,8 +113,11 @@ absl::Status Platform::start() {
   return wait_for_vectors();
 }
 
-void Platform::recall_last_run() {
-  const Endpoints last = read_endpoints(state_.endpoints()).value_or(Endpoints{});
+absl::Status Platform::recall_last_run() {
+  const auto stored = read_endpoints(state_.endpoints());
+  // A missing or damaged file is written again; an unsupported format stops the start.
+  if (absl::IsFailedPrecondition(stored.status())) return stored.status();
+  const Endpoints last = stored.value_or(Endpoints{});
   // Who chose a stricter one must not sell by ours after a power cut.
   endpoints_.failure_policy = options_.failure_policy.empty()
                                   ? last.failure_policy
@@ -122,6 +126,7 @@ void Platform::recall_last_run() {
   endpoints_.database_is_outside = !endpoints_.database.empty();
   endpoints_.options = options_of_one_run(options_);
   left_out_ = options_left_out(options_, last);
+  return absl::OkStatus();
 }
 
 absl::Status Platform::check_policy() const {
@@ -267,7 +272,7 @@ absl::Status Platform::load_catalogue() {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto any, pool.query(kAnyBook, {}, deadline));
   if (any[0].boolean("any")) return absl::OkStatus();
   BOOKSTORE_ASSIGN_OR_RETURN(const std::string text,
-                             read_file(project_root() / "data" / "catalogue.csv"));
+                             base::read_file(project_root() / "data" / "catalogue.csv"));
   BOOKSTORE_ASSIGN_OR_RETURN(
       const catalogue::ImportReport report,
       catalogue::import_csv(text, pool, clock_, [this](const base::Progress& progress) {

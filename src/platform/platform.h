@@ -42,7 +42,7 @@ class Platform {
   void stop();
 
  private:
-  void recall_last_run();
+  absl::Status recall_last_run();
   absl::Status check_policy() const;
   absl::Status claim_state();
   absl::Status check_http_ports() const;

@@ -1,9 +1,6 @@
 #include "platform/playground.h"
 
-#include <pthread.h>
-
 #include <algorithm>
-#include <chrono>
 #include <csignal>
 
 #include "absl/strings/str_cat.h"
@@ -52,18 +49,15 @@ std::optional<Fault> fault_from_name(std::string_view name) {
 }
 
 Playground::Playground(Supervisor& supervisor, PlayNetwork& network, const base::Clock& clock)
-    : supervisor_(supervisor), network_(network), clock_(clock), thread_([this] {
-        pthread_setname_np(pthread_self(), "playground");
-        run();
-      }) {}
+    : supervisor_(supervisor), network_(network), clock_(clock) {
+  task_.start({.thread_name = "playground"}, [this](std::stop_token) {
+    const std::lock_guard lock(mutex_);
+    return step(clock_.steady_ms());
+  });
+}
 
 Playground::~Playground() {
-  {
-    const std::lock_guard lock(mutex_);
-    stopping_ = true;
-  }
-  changed_.notify_all();
-  thread_.join();
+  task_.stop();
   for (const auto& [process, broken] : broken_) end(process, broken);
 }
 
@@ -92,7 +86,7 @@ absl::Status Playground::do_to(const std::string& process, Fault fault, const Cu
   broken = {fault, now_ms + kFaultMs, now_ms + kStandsMs, fault != Fault::kCutOff};
   if (fault == Fault::kCutOff) broken.held_up = ways_of(process, cut);
   for (const PlayNetwork::Way& way : broken.held_up) network_.hold_up(way, cut.delay_ms);
-  changed_.notify_all();
+  task_.wake();
   return absl::OkStatus();
 }
 
@@ -117,14 +111,6 @@ std::vector<Playground::View> Playground::processes() const {
     views.push_back(std::move(view));
   }
   return views;
-}
-
-void Playground::run() {
-  std::unique_lock lock(mutex_);
-  while (!stopping_) {
-    const base::DurationMs pause_ms = step(clock_.steady_ms());
-    changed_.wait_for(lock, std::chrono::milliseconds(pause_ms));
-  }
 }
 
 // What is due now; until when nothing is.

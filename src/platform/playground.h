@@ -1,16 +1,15 @@
 #pragma once
 
-#include <condition_variable>
 #include <map>
 #include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <thread>
 #include <vector>
 
 #include "absl/status/status.h"
 #include "base/clock.h"
+#include "base/periodic_task.h"
 #include "platform/play_network.h"
 #include "platform/supervisor.h"
 
@@ -67,18 +66,15 @@ class Playground {
     std::vector<PlayNetwork::Way> held_up = {};  // kCutOff
   };
 
-  void run();
   base::DurationMs step(base::SteadyMs now_ms);
   void end(const std::string& process, const Broken& broken);
 
   Supervisor& supervisor_;
   PlayNetwork& network_;
   const base::Clock& clock_;
-  mutable std::mutex mutex_;  // guards what follows but thread_
-  std::condition_variable changed_;
+  mutable std::mutex mutex_;  // guards what follows but task_
   std::map<std::string, Broken> broken_;
-  bool stopping_ = false;
-  std::thread thread_;
+  base::PeriodicTask task_;
 };
 
 }  // namespace bookstore::platform

@@ -7,6 +7,7 @@
 #include <charconv>
 #include <cstring>
 
+#include "base/file.h"
 #include "platform/fd.h"
 #include "platform/processes.h"
 #include "platform/state_dir.h"
@@ -23,7 +24,7 @@ constexpr char kSocket[] = ".s.PGSQL.5432";
 
 // The first line of postmaster.pid.
 std::optional<pid_t> named_in(const fs::path& file) {
-  const auto text = read_file(file);
+  const auto text = base::read_file(file);
   pid_t pid = 0;
   if (!text.ok() ||
       std::from_chars(text->data(), text->data() + text->size(), pid).ec != std::errc() || pid <= 0)

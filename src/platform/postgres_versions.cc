@@ -4,9 +4,9 @@
 #include <cstdlib>
 #include <string>
 
+#include "base/file.h"
 #include "base/status.h"
 #include "platform/child.h"
-#include "platform/state_dir.h"
 
 namespace bookstore::platform {
 namespace {
@@ -54,7 +54,7 @@ absl::StatusOr<PostgresVersions> installed_postgres() {
 }
 
 int version_of_database(const fs::path& data) {
-  const auto text = read_file(data / "PG_VERSION");
+  const auto text = base::read_file(data / "PG_VERSION");
   return text.ok() ? leading_number(*text) : 0;
 }
 

@@ -4,8 +4,8 @@
 #include <gtest/gtest.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "base/status.h"
-#include "platform/state_dir.h"
 
 namespace bookstore::platform {
 namespace {
@@ -19,7 +19,7 @@ class PostgresVersionsTest : public ::testing::Test {
   ~PostgresVersionsTest() override { fs::remove_all(data_); }
 
   void made_by(const std::string& version) {
-    ASSERT_TRUE(write_file(data_ / "PG_VERSION", version + "\n").ok());
+    ASSERT_TRUE(base::write_file(data_ / "PG_VERSION", version + "\n").ok());
   }
 
   const fs::path data_ =

@@ -9,6 +9,7 @@
 #include <cstring>
 #include <memory>
 
+#include "base/file.h"
 #include "base/status.h"
 #include "platform/postgres_versions.h"
 #include "postgres/connect.h"
@@ -200,10 +201,10 @@ absl::Status PrivatePostgres::init_cluster() const {
 absl::Status PrivatePostgres::write_access_rules(const fs::path& cluster) const {
   std::string people = current_user().name;
   BOOKSTORE_RETURN_IF_ERROR(
-      write_file(cluster / "pg_hba.conf", "local all all peer map=platform\n"));
-  BOOKSTORE_RETURN_IF_ERROR(
-      write_file(cluster / "pg_ident.conf", "platform " + people + " postgres\nplatform " + people +
-                                                " " + kRole + "\nplatform postgres postgres\n"));
+      base::write_file(cluster / "pg_hba.conf", "local all all peer map=platform\n"));
+  BOOKSTORE_RETURN_IF_ERROR(base::write_file(
+      cluster / "pg_ident.conf", "platform " + people + " postgres\nplatform " + people + " " +
+                                     kRole + "\nplatform postgres postgres\n"));
   if (!user_.has_value()) return absl::OkStatus();
   for (const char* name : {"pg_hba.conf", "pg_ident.conf"})
     if (lchown((cluster / name).c_str(), user_->uid, user_->gid) != 0)
@@ -245,7 +246,7 @@ ServiceSpec PrivatePostgres::service(const base::Clock& clock) const {
 
 // PostgreSQL writes its process and "ready" into this file for those who wait, as pg_ctl does.
 bool PrivatePostgres::accepts(pid_t postmaster) const {
-  const auto text = read_file(data_ / "postmaster.pid");
+  const auto text = base::read_file(data_ / "postmaster.pid");
   return text.ok() && text->starts_with(std::to_string(postmaster) + "\n") &&
          text->find("\nready") != std::string::npos;
 }
@@ -255,7 +256,7 @@ PostgresRemains PrivatePostgres::remains() const {
 }
 
 absl::Status PrivatePostgres::check_alone() const {
-  const auto text = read_file(data_ / "postmaster.pid");
+  const auto text = base::read_file(data_ / "postmaster.pid");
   // One that our own predecessor has left says "stopping", and ends.
   if (!text.ok() || text->find("\nready") == std::string::npos) return absl::OkStatus();
   const std::optional<pid_t> other = remains().server();

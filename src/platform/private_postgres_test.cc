@@ -9,6 +9,7 @@
 #include <csignal>
 #include <cstring>
 
+#include "base/file.h"
 #include "base/status.h"
 #include "platform/postgres_remains.h"
 #include "platform/signals.h"
@@ -83,8 +84,8 @@ TEST_F(PrivatePostgresTest, AfterAPowerCutItStartsThoughItsLockFilesNameALivingS
   const std::string pid = std::to_string(other.pid);
   const std::string lock = pid + "\n" + database_->data().string() + "\n1\n5432\n" +
                            socket_.string() + "\n\n  1 1\nready   \n";
-  ASSERT_TRUE(write_file(database_->data() / "postmaster.pid", lock).ok());
-  ASSERT_TRUE(write_file(socket_ / ".s.PGSQL.5432.lock", lock).ok());
+  ASSERT_TRUE(base::write_file(database_->data() / "postmaster.pid", lock).ok());
+  ASSERT_TRUE(base::write_file(socket_ / ".s.PGSQL.5432.lock", lock).ok());
   fs::remove(socket_ / ".s.PGSQL.5432");
   leave_socket(socket_ / ".s.PGSQL.5432");
 

@@ -2,17 +2,18 @@
 
 #include <fcntl.h>
 #include <sys/file.h>
-#include <sys/random.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 
 #include <array>
 #include <cerrno>
 #include <charconv>
-#include <cstring>
+#include <cstdio>
 
 #include "base/bytes.h"
+#include "base/file.h"
 #include "base/status.h"
+#include "crypto/platform_key.h"
 #include "terminal/text.h"
 
 namespace bookstore::platform {
@@ -21,31 +22,11 @@ namespace {
 // What a fresh database, its write-ahead log and some orders need.
 constexpr uint64_t kFreeBytesMin = 256ull * 1024 * 1024;
 
-absl::Status file_error(const std::string& what, const std::filesystem::path& path) {
-  const int error = errno;
-  const std::string message = what + " " + path.string() + ": " + std::strerror(error);
-  if (error == ENOSPC || error == EDQUOT) return absl::ResourceExhaustedError(message);
-  if (error == EACCES || error == EPERM || error == EROFS)
-    return absl::PermissionDeniedError(message);
-  return absl::UnavailableError(message);
-}
-
 absl::Status make_folder(const std::filesystem::path& path) {
   std::error_code error;
   std::filesystem::create_directories(path, error);
   errno = error.value();
-  if (error) return file_error("cannot make the folder", path);
-  return absl::OkStatus();
-}
-
-absl::Status write_all(int fd, const std::string& text, const std::filesystem::path& path) {
-  size_t written = 0;
-  while (written < text.size()) {
-    const ssize_t size = write(fd, text.data() + written, text.size() - written);
-    if (size < 0 && errno == EINTR) continue;
-    if (size < 0) return file_error("cannot write", path);
-    written += static_cast<size_t>(size);
-  }
+  if (error) return base::file_error("cannot make the folder", path);
   return absl::OkStatus();
 }
 
@@ -71,9 +52,10 @@ StateDir::StateDir(const std::filesystem::path& path) {
 absl::Status StateDir::create() const {
   BOOKSTORE_RETURN_IF_ERROR(make_folder(path_));
   BOOKSTORE_RETURN_IF_ERROR(make_folder(logs()));
-  if (access(path_.c_str(), W_OK | X_OK) != 0) return file_error("cannot write to", path_);
+  if (access(path_.c_str(), W_OK | X_OK) != 0) return base::file_error("cannot write to", path_);
   struct statvfs disk {};
-  if (statvfs(path_.c_str(), &disk) != 0) return file_error("cannot look at the disk of", path_);
+  if (statvfs(path_.c_str(), &disk) != 0)
+    return base::file_error("cannot look at the disk of", path_);
   const uint64_t free_bytes = static_cast<uint64_t>(disk.f_bavail) * disk.f_frsize;
   if (free_bytes < kFreeBytesMin)
     return absl::ResourceExhaustedError(
@@ -90,15 +72,15 @@ std::string StateDir::short_name() const {
 
 absl::StatusOr<StateLock> StateLock::take(const StateDir& state) {
   Fd file(open(state.lock().c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644));
-  if (!file.open()) return file_error("cannot open", state.lock());
+  if (!file.open()) return base::file_error("cannot open", state.lock());
   if (flock(file.get(), LOCK_EX | LOCK_NB) != 0) {
     const std::optional<pid_t> pid = read_pid(file.get());
     return absl::AlreadyExistsError("this platform is already running (process " +
                                     (pid.has_value() ? std::to_string(*pid) : "unknown") +
                                     "); './bookstore down' stops it");
   }
-  if (ftruncate(file.get(), 0) != 0) return file_error("cannot write", state.lock());
-  BOOKSTORE_RETURN_IF_ERROR(write_all(file.get(), std::to_string(getpid()) + "\n", state.lock()));
+  if (ftruncate(file.get(), 0) != 0 || dprintf(file.get(), "%d\n", getpid()) < 0)
+    return base::file_error("cannot write", state.lock());
   return StateLock(std::move(file));
 }
 
@@ -109,30 +91,6 @@ std::optional<pid_t> running_supervisor(const StateDir& state) {
   return read_pid(file.get());
 }
 
-absl::Status write_file(const std::filesystem::path& path, const std::string& text, mode_t mode) {
-  const std::filesystem::path part = path.string() + ".part";
-  {
-    const Fd file(open(part.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, mode));
-    if (!file.open()) return file_error("cannot write", part);
-    BOOKSTORE_RETURN_IF_ERROR(write_all(file.get(), text, part));
-  }
-  if (rename(part.c_str(), path.c_str()) != 0) return file_error("cannot write", path);
-  return absl::OkStatus();
-}
-
-absl::StatusOr<std::string> read_file(const std::filesystem::path& path) {
-  const Fd file(open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  if (!file.open()) return file_error("cannot read", path);
-  std::string text;
-  std::array<char, 64 * 1024> buffer;
-  for (;;) {
-    const ssize_t size = read(file.get(), buffer.data(), buffer.size());
-    if (size < 0) return file_error("cannot read", path);
-    if (size == 0) return text;
-    text.append(buffer.data(), static_cast<size_t>(size));
-  }
-}
-
 absl::Status provide_key_file(const std::filesystem::path& path) {
   struct stat status {};
   if (stat(path.c_str(), &status) == 0) {
@@ -141,10 +99,7 @@ absl::Status provide_key_file(const std::filesystem::path& path) {
                                          "; chmod 600 it, and make a new one if they did");
     return absl::OkStatus();
   }
-  std::string key(32, '\0');
-  if (getrandom(key.data(), key.size(), 0) != static_cast<ssize_t>(key.size()))
-    return file_error("cannot make the key file", path);
-  return write_file(path, base::to_hex(key) + "\n", 0600);
+  return crypto::create_key_file(path);
 }
 
 }  // namespace bookstore::platform

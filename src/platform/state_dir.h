@@ -49,11 +49,6 @@ class StateLock {
 // The process that runs the platform of this folder; empty when none does.
 std::optional<pid_t> running_supervisor(const StateDir& state);
 
-// Replaces the file in one step: a reader sees the old text or the new one.
-absl::Status write_file(const std::filesystem::path& path, const std::string& text,
-                        mode_t mode = 0644);
-absl::StatusOr<std::string> read_file(const std::filesystem::path& path);
-
 // For the platform's key and the operators' token: 32 random bytes in hex, made at the first call,
 // readable by us alone. Refuses a file that others may read.
 absl::Status provide_key_file(const std::filesystem::path& path);

@@ -1,10 +1,14 @@
 #include "platform/state_dir.h"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 
 #include <filesystem>
+
+#include "base/file.h"
+#include "tests/fakes/base/file_call_recorder.h"
 
 namespace bookstore::platform {
 namespace {
@@ -55,11 +59,19 @@ TEST_F(StateDirTest, TheKeyIsMadeOnceAndForUsAlone) {
   struct stat status {};
   ASSERT_EQ(stat(state_.key_file().c_str(), &status), 0);
   EXPECT_EQ(status.st_mode & 0777, 0600u);
-  const auto key = read_file(state_.key_file());
+  const auto key = base::read_file(state_.key_file());
   ASSERT_TRUE(key.ok());
   EXPECT_EQ(key->size(), 65u);
   ASSERT_TRUE(provide_key_file(state_.key_file()).ok());
-  EXPECT_EQ(*read_file(state_.key_file()), *key);
+  EXPECT_EQ(*base::read_file(state_.key_file()), *key);
+}
+
+TEST_F(StateDirTest, NewPlatformKeyIsSyncedThenLinkedThenDirectoryIsSynced) {
+  base::FileCallRecorder recorder;
+  ASSERT_TRUE(provide_key_file(state_.key_file()).ok());
+  EXPECT_THAT(recorder.calls,
+              testing::ElementsAre("fsync file of 65 bytes", "link to platform.key",
+                                   "fsync directory " + state_.path().filename().string()));
 }
 
 TEST_F(StateDirTest, AKeyThatOthersMayReadIsRefused) {
@@ -69,7 +81,7 @@ TEST_F(StateDirTest, AKeyThatOthersMayReadIsRefused) {
 }
 
 TEST_F(StateDirTest, AFolderThatCannotBeMadeIsOneSentence) {
-  ASSERT_TRUE(write_file(state_.path() / "file", "x").ok());
+  ASSERT_TRUE(base::write_file(state_.path() / "file", "x").ok());
   const absl::Status status = StateDir(state_.path() / "file" / "below").create();
   ASSERT_FALSE(status.ok());
   EXPECT_NE(status.message().find("cannot make the folder"), absl::string_view::npos);

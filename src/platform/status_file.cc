@@ -1,8 +1,8 @@
 #include "platform/status_file.h"
 
+#include "base/file.h"
 #include "base/status.h"
 #include "json/json.h"
-#include "platform/state_dir.h"
 
 namespace bookstore::platform {
 namespace {
@@ -50,16 +50,20 @@ absl::Status write_status_file(const std::filesystem::path& path, const Platform
                                     {"restarts", service.ends},
                                     {"last_exit", service.last_exit},
                                     {"since_ms", service.since_ms}});
-  return write_file(
-      path, json::write(json::Object{{"pid", status.supervisor},
-                                     {"services", services},
-                                     {"allowed_origins", to_json(status.allowed_origins)},
-                                     {"trusted_proxies", to_json(status.trusted_proxies)}}) +
-                "\n");
+  // Not durable: the supervisor thread rewrites this file on every state change and must not block
+  // on fsync.
+  return base::write_file(
+      path,
+      json::write(json::Object{{"pid", status.supervisor},
+                               {"services", services},
+                               {"allowed_origins", to_json(status.allowed_origins)},
+                               {"trusted_proxies", to_json(status.trusted_proxies)}}) +
+          "\n",
+      {.durable = false});
 }
 
 absl::StatusOr<PlatformStatus> read_status_file(const std::filesystem::path& path) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const std::string content, read_file(path));
+  BOOKSTORE_ASSIGN_OR_RETURN(const std::string content, base::read_file(path));
   BOOKSTORE_ASSIGN_OR_RETURN(const json::Value document, json::parse(content));
   const json::Object* object = document.if_object();
   const json::Value* services = object != nullptr ? object->if_contains("services") : nullptr;

@@ -8,6 +8,7 @@
 #include <array>
 #include <chrono>
 
+#include "base/backoff.h"
 #include "base/check.h"
 #include "base/status.h"
 #include "platform/processes.h"
@@ -69,7 +70,6 @@ void Supervisor::start(ServiceSpec spec) {
     const std::lock_guard lock(mutex_);
     auto [entry, added] = services_.try_emplace(spec.name);
     BOOKSTORE_CHECK(added, spec.name, " is started twice");
-    entry->second.backoff = Backoff(spec.restart_delay_max_ms);
     entry->second.spec = std::move(spec);
     set_state(entry->second, ServiceState::kWaiting);
   }
@@ -250,8 +250,16 @@ void Supervisor::reap(Service& service) {
   plan_restart(service, clock_.steady_ms() - service.started_at);
 }
 
+base::DurationMs next_restart_delay_ms(int64_t& failures, base::DurationMs ran_ms,
+                                       base::DurationMs max_ms, base::Random& random) {
+  if (ran_ms >= kStableAfterMs) failures = 0;
+  return base::Backoff{kRestartDelayMinMs, max_ms}.delay_ms(failures++, {.below_percent = 50},
+                                                            random);
+}
+
 void Supervisor::plan_restart(Service& service, base::DurationMs ran_ms) {
-  const base::DurationMs delay_ms = service.backoff.next_delay_ms(ran_ms, random_);
+  const base::DurationMs delay_ms =
+      next_restart_delay_ms(service.failures, ran_ms, service.spec.restart_delay_max_ms, random_);
   service.start_at = clock_.steady_ms() + delay_ms;
   note(service,
        service.last_exit + "; starting it again in " + terminal::format_duration(delay_ms));

@@ -13,11 +13,20 @@
 #include "base/clock.h"
 #include "base/deadline.h"
 #include "base/random.h"
-#include "platform/backoff.h"
 #include "platform/child.h"
 #include "platform/log_book.h"
 
 namespace bookstore::platform {
+
+inline constexpr base::DurationMs kRestartDelayMinMs = 100;
+inline constexpr base::DurationMs kRestartDelayMaxMs = 10'000;
+inline constexpr base::DurationMs kStableAfterMs = 30'000;
+
+// Returns the delay before restarting a service that exited after `ran_ms`, and updates `failures`,
+// its count of consecutive exits. A run of at least kStableAfterMs resets the count. The delay
+// doubles up to `max_ms`, less up to 50% jitter so that services do not restart together.
+base::DurationMs next_restart_delay_ms(int64_t& failures, base::DurationMs ran_ms,
+                                       base::DurationMs max_ms, base::Random& random);
 
 struct ServiceSpec {
   std::string name;
@@ -45,7 +54,7 @@ struct ServiceView {
   base::WallMs since_ms = 0;  // of the state
 };
 
-// Starts processes, restarts those that end (Backoff), feeds their output to the log book, stops
+// Starts processes, restarts those that end with backoff, feeds their output to the log book, stops
 // them. One thread of its own does all of it, and forks, so the children's death signal fires
 // exactly when the supervisor is gone. The methods may be called by any thread.
 class Supervisor {
@@ -75,7 +84,7 @@ class Supervisor {
     ServiceSpec spec;
     ServiceState state = ServiceState::kWaiting;
     std::optional<Child> child;
-    Backoff backoff;
+    int64_t failures = 0;  // See next_restart_delay_ms().
     bool wanted = true;
     base::SteadyMs start_at = 0;                // while waiting
     base::SteadyMs started_at = 0;              // while running

@@ -4,10 +4,13 @@
 #include <gtest/gtest.h>
 
 #include <atomic>
+#include <csignal>
 #include <filesystem>
 #include <fstream>
 
 #include "base/clock.h"
+#include "base/status.h"
+#include "platform/wait.h"
 
 namespace bookstore::platform {
 namespace {
@@ -58,6 +61,21 @@ TEST_F(SupervisorTest, AKilledServiceIsStartedAgainAndTheOthersAreLeftAlone) {
   std::getline(log, line);
   EXPECT_THAT(line, testing::MatchesRegex("-- 20.*T.*Z killed by signal 9 .Killed.; starting it "
                                           "again in .*"));
+}
+
+TEST_F(SupervisorTest, StartFailureQuotesErrorLineInsteadOfLastLine) {
+  sigset_t original_mask;
+  pthread_sigmask(SIG_SETMASK, nullptr, &original_mask);
+  StopSignal stop;
+  pthread_sigmask(SIG_SETMASK, &original_mask, nullptr);  // later tests must remain interruptible
+  Supervisor supervisor(logs_, clock_, random_);
+  supervisor.start(service("fraud",
+                           "echo ts=T level=error event=stopping reason=wrong_key; "
+                           "echo ts=T level=info event=drained ms=15; exit 1"));
+  const absl::Status status = wait_for_service(
+      "fraud", [] { return false; }, supervisor, logs_, stop, clock_, soon());
+  EXPECT_EQ(base::str(status.message()),
+            "fraud did not start (exit code 1): ts=T level=error event=stopping reason=wrong_key");
 }
 
 TEST_F(SupervisorTest, AServiceThatCannotRunKeepsItsLastWords) {
@@ -141,6 +159,41 @@ TEST_F(SupervisorTest, EveryChangeIsToldToTheListener) {
   }
   EXPECT_TRUE(seen_running);
   EXPECT_TRUE(seen_stopped);
+}
+
+TEST(RestartDelay, ConsecutiveFailuresDoubleDelayUpToMaximum) {
+  base::SeededRandom random(1);
+  for (const base::DurationMs max_ms : {base::DurationMs{200}, kRestartDelayMaxMs}) {
+    base::DurationMs nominal_ms = kRestartDelayMinMs;
+    int64_t failures = 0;
+    for (int i = 0; i < 40; ++i) {
+      const base::DurationMs delay_ms = next_restart_delay_ms(failures, 0, max_ms, random);
+      EXPECT_GE(delay_ms, nominal_ms / 2) << "failure " << i;
+      EXPECT_LE(delay_ms, nominal_ms) << "failure " << i;
+      nominal_ms = std::min(max_ms, 2 * nominal_ms);
+    }
+  }
+}
+
+TEST(RestartDelay, StableRunResetsDelayToMinimum) {
+  base::SeededRandom random(2);
+  int64_t failures = 8;
+  EXPECT_GT(next_restart_delay_ms(failures, kStableAfterMs - 1, kRestartDelayMaxMs, random),
+            kRestartDelayMinMs);
+  EXPECT_LE(next_restart_delay_ms(failures, kStableAfterMs, kRestartDelayMaxMs, random),
+            kRestartDelayMinMs);
+}
+
+TEST(RestartDelay, SimultaneousFailuresGetDifferentDelays) {
+  base::SeededRandom random(3);
+  int64_t first = 0;
+  int64_t second = 0;
+  int different = 0;
+  for (int i = 0; i < 10; ++i) {
+    different += next_restart_delay_ms(first, 0, kRestartDelayMaxMs, random) !=
+                 next_restart_delay_ms(second, 0, kRestartDelayMaxMs, random);
+  }
+  EXPECT_GE(different, 8);
 }
 
 }  // namespace

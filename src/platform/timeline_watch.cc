@@ -1,11 +1,10 @@
 #include "platform/timeline_watch.h"
 
-#include <chrono>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "base/file.h"
 #include "base/status.h"
-#include "platform/state_dir.h"
 
 namespace bookstore::platform {
 namespace {
@@ -37,17 +36,17 @@ absl::StatusOr<std::unique_ptr<TimelineWatch>> TimelineWatch::start(std::string 
   const absl::Status first = watch->look(deadline);
   if (will_not_tell(first)) return watch;
   BOOKSTORE_RETURN_IF_ERROR(first);
-  watch->thread_ = std::thread(&TimelineWatch::run, watch.get());
+  watch->started_ = true;
+  watch->task_.start({.initial_delay_ms = kTimelineLookMs}, [self = watch.get()](std::stop_token) {
+    self->poll();
+    return kTimelineLookMs;
+  });
   return watch;
 }
 
 TimelineWatch::~TimelineWatch() {
-  {
-    const std::lock_guard lock(mutex_);
-    stopping_ = true;
-  }
-  stop_.notify_one();
-  if (thread_.joinable()) thread_.join();
+  task_.stop();
+  if (started_) poll();
 }
 
 absl::Status TimelineWatch::look(base::Deadline deadline) {
@@ -58,7 +57,7 @@ absl::Status TimelineWatch::look(base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, connection->query(kTimelineOfSystem, {}, deadline));
   const std::filesystem::path file = folder_ / ("database-" + rows[0].text("system") + ".timeline");
   const std::string now = rows[0].text("timeline");
-  const std::string newest = read_file(file).value_or("");
+  const std::string newest = base::read_file(file).value_or("");
   if (now < newest) {
     return absl::FailedPreconditionError(absl::StrCat(
         connection->server(),
@@ -68,21 +67,14 @@ absl::Status TimelineWatch::look(base::Deadline deadline) {
         "with those orders, remove ",
         file.string()));
   }
-  if (now > newest) BOOKSTORE_RETURN_IF_ERROR(write_file(file, now));
+  if (now > newest) BOOKSTORE_RETURN_IF_ERROR(base::write_file(file, now));
   connection_ = std::move(connection);
   return absl::OkStatus();
 }
 
-void TimelineWatch::run() {
-  for (bool last = false; !last;) {
-    {
-      std::unique_lock lock(mutex_);
-      last = stop_.wait_for(lock, std::chrono::milliseconds(kTimelineLookMs),
-                            [this] { return stopping_; });
-    }
-    // A database that is away is told by /readyz, and asked again.
-    look(base::Deadline::after(clock_, kTimelineLookMs)).IgnoreError();
-  }
+// Ignores errors: /readyz reports an unavailable database, and the next poll retries.
+void TimelineWatch::poll() {
+  look(base::Deadline::after(clock_, kTimelineLookMs)).IgnoreError();
 }
 
 }  // namespace bookstore::platform

@@ -1,14 +1,12 @@
 #pragma once
 
-#include <condition_variable>
 #include <filesystem>
 #include <memory>
-#include <mutex>
 #include <string>
-#include <thread>
 
 #include "absl/status/statusor.h"
 #include "base/clock.h"
+#include "base/periodic_task.h"
 #include "postgres/connection.h"
 
 namespace bookstore::platform {
@@ -30,16 +28,14 @@ class TimelineWatch {
  private:
   TimelineWatch(std::string conninfo, std::filesystem::path folder, const base::Clock& clock);
   absl::Status look(base::Deadline deadline);
-  void run();
+  void poll();
 
   const std::string conninfo_;
   const std::filesystem::path folder_;
   const base::Clock& clock_;
   std::unique_ptr<postgres::Connection> connection_;  // of the thread, once that runs
-  std::mutex mutex_;                                  // guards stopping_
-  std::condition_variable stop_;
-  bool stopping_ = false;
-  std::thread thread_;
+  bool started_ = false;
+  base::PeriodicTask task_;
 };
 
 }  // namespace bookstore::platform

@@ -34,7 +34,7 @@ absl::Status wait_for_service(const std::string& service, const std::function<bo
     const ServiceView view = supervisor.service(service);
     if (view.ends > 0)
       return absl::FailedPreconditionError(service + " did not start (" + view.last_exit +
-                                           "): " + logs.last_line(service));
+                                           "): " + logs.failure_line(service));
     if (deadline.passed(clock))
       return absl::DeadlineExceededError(
           service + " is not ready in time; its last words: " + logs.last_line(service));

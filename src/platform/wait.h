@@ -14,7 +14,7 @@
 namespace bookstore::platform {
 
 // Asks `ready` until it says yes. CANCELLED when the user wants to stop; FAILED_PRECONDITION with
-// the service's own last words when it ends instead; DEADLINE_EXCEEDED.
+// the service's error line if it exits instead; DEADLINE_EXCEEDED.
 absl::Status wait_for_service(const std::string& service, const std::function<bool()>& ready,
                               const Supervisor& supervisor, const LogBook& logs, StopSignal& stop,
                               const base::Clock& clock, base::Deadline deadline);

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/backoff.h"
+
 namespace bookstore::resilience {
 namespace {
 
@@ -141,16 +143,12 @@ std::optional<CircuitBreaker::Change> CircuitBreaker::judge_trial_locked(const P
 }
 
 void CircuitBreaker::open_locked(base::SteadyMs now_ms, base::Random& random) {
-  const uint32_t doublings = std::min<uint32_t>(consecutive_opens_, 20);
-  const base::DurationMs plain_ms = std::min(config_.open_max_ms, config_.open_min_ms << doublings);
-  // ±20 %, so that many callers do not try again in step.
-  const base::DurationMs spread_ms = plain_ms * 2 / 5;
-  const base::DurationMs jitter_ms =
-      spread_ms > 0 ? static_cast<base::DurationMs>(random.below(static_cast<uint64_t>(spread_ms)))
-                    : 0;
+  // Jitter keeps many callers from retrying at the same time.
+  const base::DurationMs open_ms = base::Backoff{config_.open_min_ms, config_.open_max_ms}.delay_ms(
+      consecutive_opens_, {.below_percent = 20, .above_percent = 20}, random);
   enter_locked(State::kOpen);
   ++consecutive_opens_;
-  open_until_ms_ = now_ms + plain_ms - spread_ms / 2 + jitter_ms;
+  open_until_ms_ = now_ms + open_ms;
 }
 
 CircuitBreaker::Change CircuitBreaker::close_locked(base::SteadyMs now_ms) {

@@ -1,8 +1,6 @@
 #include "resilience/policy_file.h"
 
 #include <algorithm>
-#include <fstream>
-#include <iterator>
 #include <optional>
 #include <span>
 #include <vector>
@@ -10,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "base/check.h"
+#include "base/file.h"
 #include "base/status.h"
 #include "resilience/built_in_policy.h"
 
@@ -255,12 +254,9 @@ absl::StatusOr<FailurePolicy> parse_failure_policy(std::string_view text) {
 }
 
 absl::StatusOr<FailurePolicy> read_failure_policy(const std::filesystem::path& file) {
-  std::ifstream stream(file, std::ios::binary);
-  std::error_code unknown;
-  if (!stream || std::filesystem::is_directory(file, unknown))
-    return absl::InvalidArgumentError(absl::StrCat(file.string(), ": cannot be read"));
-  const std::string text{std::istreambuf_iterator<char>(stream), std::istreambuf_iterator<char>()};
-  auto policy = parse_failure_policy(text);
+  const auto text = base::read_file(file);
+  if (!text.ok()) return absl::InvalidArgumentError(text.status().message());
+  auto policy = parse_failure_policy(*text);
   if (policy.ok()) return policy;
   return absl::InvalidArgumentError(
       absl::StrCat(file.string(), ": ", base::str(policy.status().message())));

@@ -77,9 +77,10 @@ TEST(PolicyFile, ABadFileIsOneSentenceWithThePlace) {
   EXPECT_EQ(complaint(with("/calls/payment/checkout/least_ms", 300)),
             "/calls/payment/checkout/least_ms: must not be above 250: all calls of a checkout "
             "share its 2 s");
-  EXPECT_EQ(base::str(read_failure_policy("/").status().message()), "/: cannot be read");
+  EXPECT_EQ(base::str(read_failure_policy("/").status().message()),
+            "cannot read /: Is a directory");
   EXPECT_EQ(base::str(read_failure_policy("/nowhere/policy.json").status().message()),
-            "/nowhere/policy.json: cannot be read");
+            "cannot read /nowhere/policy.json: No such file or directory");
 }
 
 TEST(PolicyFile, OnlySuggestionsAreHedgedAndWithinTheirTime) {

@@ -10,6 +10,7 @@
 #include <mutex>
 
 #include "absl/strings/str_cat.h"
+#include "base/backoff.h"
 #include "base/status.h"
 #include "rpc/error_detail.h"
 #include "rpc/hand_off.h"
@@ -22,7 +23,7 @@
 namespace bookstore::rpc {
 namespace {
 
-constexpr base::DurationMs kRetryBaseMs = 10;
+constexpr base::Backoff kRetryBackoff{.initial_ms = 10};
 
 std::chrono::system_clock::time_point in_ms(base::DurationMs duration_ms) {
   return std::chrono::system_clock::now() + std::chrono::milliseconds(duration_ms);
@@ -290,10 +291,8 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
   }
 
   base::DurationMs backoff_ms() {
-    // 10–30 ms, then 20–60 ms: full jitter around a doubling base.
-    const base::DurationMs step_ms = kRetryBaseMs << (attempts_ - 1);
-    return step_ms + static_cast<base::DurationMs>(
-                         client_->random_.below(2 * static_cast<uint64_t>(step_ms)));
+    // 10–30 ms, then 20–60 ms.
+    return kRetryBackoff.delay_ms(attempts_ - 1, {.above_percent = 200}, client_->random_);
   }
 
   // Runs `then` on a thread of gRPC after the pause, or ends the call if it was cancelled.

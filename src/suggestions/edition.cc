@@ -4,6 +4,7 @@
 #include <array>
 #include <string_view>
 
+#include "base/utf8.h"
 #include "embedding/unicode.h"
 
 namespace bookstore::suggestions {
@@ -58,7 +59,7 @@ bool names_volume(const Words& words) {
 }
 
 std::u32string fold(std::string_view text) {
-  std::u32string folded = embedding::decode_utf8(text);
+  std::u32string folded = base::utf8::decode(text);
   embedding::decompose(folded);
   std::erase_if(folded, embedding::is_accent);
   for (char32_t& c : folded) c = embedding::lower_case(c);
@@ -74,7 +75,7 @@ Words split_words(std::u32string_view text) {
     if (between) continue;
     if (!inside) words.emplace_back();
     inside = true;
-    embedding::append_utf8(c, words.back());
+    base::utf8::append(c, words.back());
   }
   return words;
 }

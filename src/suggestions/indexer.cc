@@ -1,13 +1,9 @@
 #include "suggestions/indexer.h"
 
-#include <pthread.h>
-#include <sys/resource.h>
-
-#include <algorithm>
-#include <chrono>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "base/backoff.h"
 #include "base/check.h"
 #include "base/status.h"
 #include "postgres/outage_log.h"
@@ -46,23 +42,9 @@ Indexer::Indexer(Config config, Store& store, Encode encode, const base::Clock& 
                              "Books that have a vector of the model.",
                              {{"model", store.model_revision()}})) {}
 
-Indexer::~Indexer() {
-  stopping_ = true;
-  {
-    const std::lock_guard lock(mutex_);
-    if (listener_ != nullptr) listener_->interrupt();
-  }
-  stopped_.notify_all();
-  if (thread_.joinable()) thread_.join();
-}
-
 void Indexer::start() {
-  BOOKSTORE_CHECK(!thread_.joinable());
-  thread_ = std::thread([this] {
-    pthread_setname_np(pthread_self(), "indexer");
-    ::setpriority(PRIO_PROCESS, 0, kNiceness);  // of this thread, on Linux
-    run();
-  });
+  task_.start({.thread_name = "indexer", .niceness = kNiceness},
+              [this](std::stop_token stop) { return run_once(stop); });
 }
 
 std::string Indexer::behind() const {
@@ -79,38 +61,28 @@ base::Deadline Indexer::deadline() const {
   return base::Deadline::after(clock_, kIndexStatementMs);
 }
 
-void Indexer::run() {
-  base::DurationMs retry_ms = config_.retry_first_ms;
-  while (!stopping()) {
-    // Listening begins before the catalogue is read, so no change falls between the two.
-    absl::Status status = listener_ == nullptr ? listen() : absl::OkStatus();
-    if (status.ok()) status = catch_up();
-    if (stopping()) return;
-    indexing_outages().note(store_.model_revision(), status, clock_.steady_ms());
-    if (status.ok()) status = wait_for_change();
-    if (stopping()) return;
-    if (status.ok()) {
-      retry_ms = config_.retry_first_ms;
-      continue;
-    }
-    failures_.increment();
-    set_behind(base::describe(status));
-    {
-      const std::lock_guard lock(mutex_);
-      listener_ = nullptr;
-    }
-    pause(retry_ms);
-    retry_ms = std::min(2 * retry_ms, config_.retry_max_ms);
+// Indexes pending books, then waits for a change. Returns the delay until the next call.
+base::DurationMs Indexer::run_once(const std::stop_token& stop) {
+  // Listening begins before the catalogue is read, so no change falls between the two.
+  absl::Status status = listener_ == nullptr ? listen() : absl::OkStatus();
+  if (status.ok()) status = catch_up();
+  if (stop.stop_requested()) return 0;
+  indexing_outages().note(store_.model_revision(), status, clock_.steady_ms());
+  if (status.ok()) status = wait_for_change(stop);
+  if (status.ok() || stop.stop_requested()) {
+    retries_ = 0;
+    return 0;
   }
+  failures_.increment();
+  set_behind(base::describe(status));
+  listener_ = nullptr;
+  return base::Backoff{config_.retry_first_ms, config_.retry_max_ms}.delay_ms(retries_++);
 }
 
 absl::Status Indexer::listen() {
   BOOKSTORE_ASSIGN_OR_RETURN(
-      auto listener,
+      listener_,
       postgres::Listener::open(config_.conninfo, {kCatalogueChannel}, clock_, deadline()));
-  const std::lock_guard lock(mutex_);
-  listener_ = std::move(listener);
-  if (stopping()) listener_->interrupt();
   return absl::OkStatus();
 }
 
@@ -183,15 +155,10 @@ absl::StatusOr<std::string> Indexer::index_batch(const std::string& after) {
   return pending.back().book.id;
 }
 
-absl::Status Indexer::wait_for_change() {
-  // Only this thread changes listener_; the destructor, which may read it, cannot end before us.
+absl::Status Indexer::wait_for_change(const std::stop_token& stop) {
+  const std::stop_callback interrupt(stop, [this] { listener_->interrupt(); });
   // An import tells of each of its transactions, and one pass answers all of them.
   return listener_->wait_for_any(base::Deadline::after(clock_, config_.recheck_ms)).status();
-}
-
-void Indexer::pause(base::DurationMs duration_ms) {
-  std::unique_lock lock(mutex_);
-  stopped_.wait_for(lock, std::chrono::milliseconds(duration_ms), [this] { return stopping(); });
 }
 
 }  // namespace bookstore::suggestions

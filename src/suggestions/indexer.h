@@ -1,17 +1,16 @@
 #pragma once
 
 #include <atomic>
-#include <condition_variable>
 #include <functional>
 #include <memory>
 #include <mutex>
 #include <span>
 #include <string>
-#include <thread>
 #include <vector>
 
 #include "absl/status/status.h"
 #include "base/clock.h"
+#include "base/periodic_task.h"
 #include "postgres/listener.h"
 #include "suggestions/store.h"
 #include "telemetry/metrics.h"
@@ -45,12 +44,10 @@ class Indexer {
   // All arguments outlive the indexer.
   Indexer(Config config, Store& store, Encode encode, const base::Clock& clock,
           telemetry::Registry& metrics);
-  // Stops after the batch at hand.
-  ~Indexer();
   Indexer(const Indexer&) = delete;
   Indexer& operator=(const Indexer&) = delete;
 
-  // Starts the thread. Once.
+  // Starts the thread. Call at most once. The destructor waits for the current batch.
   void start();
   // Embeds everything that is pending now, on the calling thread; instead of start().
   absl::Status catch_up();
@@ -62,14 +59,13 @@ class Indexer {
   bool complete() const { return complete_; }
 
  private:
-  void run();
+  base::DurationMs run_once(const std::stop_token& stop);
   absl::Status listen();
   absl::StatusOr<std::string> index_batch(const std::string& after);
   absl::Status look_how_far();
-  absl::Status wait_for_change();
-  void pause(base::DurationMs duration_ms);
+  absl::Status wait_for_change(const std::stop_token& stop);
   void set_behind(std::string reason);
-  bool stopping() const { return stopping_.load(); }
+  bool stopping() const { return task_.stop_requested(); }
   base::Deadline deadline() const;
 
   const Config config_;
@@ -81,14 +77,13 @@ class Indexer {
   telemetry::Histogram& batch_ms_;
   telemetry::Gauge& books_;
   telemetry::Gauge& covered_;
-  std::atomic<bool> stopping_{false};
   std::atomic<bool> complete_{false};
-  mutable std::mutex mutex_;  // guards behind_ and, against stopping, listener_
-  std::condition_variable stopped_;
+  mutable std::mutex mutex_;  // guards behind_
   std::string behind_ = "the catalogue has not been read yet";
-  std::unique_ptr<postgres::Listener> listener_;
-  Store::IndexStatus last_look_;  // of the indexer's thread
-  std::thread thread_;
+  std::unique_ptr<postgres::Listener> listener_;  // Used only by task_.
+  int64_t retries_ = 0;                           // Consecutive failures. Used only by task_.
+  Store::IndexStatus last_look_;                  // of the indexer's thread
+  base::PeriodicTask task_;
 };
 
 }  // namespace bookstore::suggestions

@@ -155,7 +155,9 @@ TEST_F(IndexerTest, WithoutADatabaseItSaysSoAndStopsAtOnce) {
                        TestDatabase::shared().clock(), metrics_)
                    .catch_up()
                    .ok());
-  Indexer indexer({.conninfo = "postgresql://nobody@127.0.0.1:1/none", .retry_first_ms = 60'000},
+  Indexer indexer({.conninfo = "postgresql://nobody@127.0.0.1:1/none",
+                   .retry_first_ms = 60'000,
+                   .retry_max_ms = 60'000},
                   store, model_.encode(), TestDatabase::shared().clock(), metrics_);
   indexer.start();
   EXPECT_NE(indexer.behind(), "");

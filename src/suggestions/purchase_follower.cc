@@ -1,11 +1,6 @@
 #include "suggestions/purchase_follower.h"
 
-#include <pthread.h>
-
-#include <algorithm>
-#include <chrono>
-
-#include "base/check.h"
+#include "base/backoff.h"
 #include "base/status.h"
 #include "postgres/outage_log.h"
 
@@ -35,22 +30,9 @@ PurchaseFollower::PurchaseFollower(Config config, postgres::Pool& pool, const ba
       failures_(metrics.counter("bookstore_suggestions_count_failures_total",
                                 "Looks for completed orders that ended in an error.")) {}
 
-PurchaseFollower::~PurchaseFollower() {
-  stopping_ = true;
-  {
-    const std::lock_guard lock(mutex_);
-    if (listener_ != nullptr) listener_->interrupt();
-  }
-  stopped_.notify_all();
-  if (thread_.joinable()) thread_.join();
-}
-
 void PurchaseFollower::start() {
-  BOOKSTORE_CHECK(!thread_.joinable());
-  thread_ = std::thread([this] {
-    pthread_setname_np(pthread_self(), "purchases");
-    run();
-  });
+  task_.start({.thread_name = "purchases"},
+              [this](std::stop_token stop) { return run_once(stop); });
 }
 
 std::string PurchaseFollower::behind() const {
@@ -67,69 +49,55 @@ base::Deadline PurchaseFollower::deadline() const {
   return base::Deadline::after(clock_, kCountStatementMs);
 }
 
-void PurchaseFollower::run() {
-  base::DurationMs retry_ms = config_.retry_first_ms;
-  while (!stopping_) {
-    // Listening begins before the orders are read, so none falls between the two.
-    absl::Status status = listener_ == nullptr ? listen() : absl::OkStatus();
-    if (status.ok()) status = catch_up();
-    if (stopping_) return;
-    counting_outages().note("", status, clock_.steady_ms());
-    if (status.ok()) status = wait_for_orders();
-    if (stopping_) return;
-    if (status.ok()) {
-      retry_ms = config_.retry_first_ms;
-      continue;
-    }
-    failures_.increment();
-    set_behind(base::describe(status));
-    {
-      const std::lock_guard lock(mutex_);
-      listener_ = nullptr;
-    }
-    if (!pause(retry_ms)) return;
-    retry_ms = std::min(2 * retry_ms, config_.retry_max_ms);
+// Counts new orders, then waits for more. Returns the delay until the next call.
+base::DurationMs PurchaseFollower::run_once(const std::stop_token& stop) {
+  // Listening begins before the orders are read, so none falls between the two.
+  absl::Status status = listener_ == nullptr ? listen() : absl::OkStatus();
+  if (status.ok()) {
+    const absl::StatusOr<bool> caught_up = catch_up(stop);
+    if (caught_up.ok() && !*caught_up) return kHeldBackMs;
+    status = caught_up.status();
   }
+  if (stop.stop_requested()) return 0;
+  counting_outages().note("", status, clock_.steady_ms());
+  if (status.ok()) status = wait_for_orders(stop);
+  if (status.ok() || stop.stop_requested()) {
+    retries_ = 0;
+    return 0;
+  }
+  failures_.increment();
+  set_behind(base::describe(status));
+  listener_ = nullptr;
+  return base::Backoff{config_.retry_first_ms, config_.retry_max_ms}.delay_ms(retries_++);
 }
 
 absl::Status PurchaseFollower::listen() {
   BOOKSTORE_ASSIGN_OR_RETURN(
-      auto listener,
-      postgres::Listener::open(config_.conninfo, {kOrdersChannel}, clock_, deadline()));
-  const std::lock_guard lock(mutex_);
-  listener_ = std::move(listener);
-  if (stopping_) listener_->interrupt();
+      listener_, postgres::Listener::open(config_.conninfo, {kOrdersChannel}, clock_, deadline()));
   return absl::OkStatus();
 }
 
-absl::Status PurchaseFollower::catch_up() {
-  while (!stopping_) {
+absl::StatusOr<bool> PurchaseFollower::catch_up(const std::stop_token& stop) {
+  while (!stop.stop_requested()) {
     const auto progress = store_.count_next(config_.batch, deadline());
     // Another instance counts, too: what it has done is done.
     if (absl::IsCancelled(progress.status())) continue;
     if (!progress.ok()) return progress.status();
     orders_.increment(progress->orders);
     if (progress->more) continue;
-    if (!progress->held_back) break;
-    if (!pause(kHeldBackMs)) return absl::OkStatus();
+    if (progress->held_back) return false;
+    break;
   }
   set_behind("");
-  return absl::OkStatus();
+  return true;
 }
 
-absl::Status PurchaseFollower::wait_for_orders() {
-  // Only this thread changes listener_; the destructor, which may read it, cannot end before us.
+absl::Status PurchaseFollower::wait_for_orders(const std::stop_token& stop) {
+  const std::stop_callback interrupt(stop, [this] { listener_->interrupt(); });
   BOOKSTORE_ASSIGN_OR_RETURN(
       const bool heard, listener_->wait_for_any(base::Deadline::after(clock_, config_.recheck_ms),
                                                 config_.gather_ms));
   return heard ? absl::OkStatus() : store_.refresh_scores(deadline()).status();
-}
-
-// False: the process ends.
-bool PurchaseFollower::pause(base::DurationMs duration_ms) {
-  std::unique_lock lock(mutex_);
-  return !stopped_.wait_for(lock, std::chrono::milliseconds(duration_ms),
-                            [this] { return stopping_.load(); });
 }
 
 }  // namespace bookstore::suggestions

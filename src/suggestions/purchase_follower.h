@@ -1,14 +1,12 @@
 #pragma once
 
-#include <atomic>
-#include <condition_variable>
 #include <memory>
 #include <mutex>
 #include <string>
-#include <thread>
 
-#include "absl/status/status.h"
+#include "absl/status/statusor.h"
 #include "base/clock.h"
+#include "base/periodic_task.h"
 #include "postgres/listener.h"
 #include "suggestions/purchase_store.h"
 #include "telemetry/metrics.h"
@@ -33,22 +31,20 @@ class PurchaseFollower {
   // Counts in the database of `pool`. All arguments outlive the follower.
   PurchaseFollower(Config config, postgres::Pool& pool, const base::Clock& clock,
                    telemetry::Registry& metrics);
-  // Stops after the batch at hand.
-  ~PurchaseFollower();
   PurchaseFollower(const PurchaseFollower&) = delete;
   PurchaseFollower& operator=(const PurchaseFollower&) = delete;
 
-  // Starts the thread. Once.
+  // Starts the thread. Call at most once. The destructor waits for the current batch.
   void start();
   // For a readiness report: why counting stands still; empty while it does not. Any thread.
   std::string behind() const;
 
  private:
-  void run();
+  base::DurationMs run_once(const std::stop_token& stop);
   absl::Status listen();
-  absl::Status catch_up();
-  absl::Status wait_for_orders();
-  bool pause(base::DurationMs duration_ms);
+  // Counts new orders. Returns false if an open transaction still holds some back.
+  absl::StatusOr<bool> catch_up(const std::stop_token& stop);
+  absl::Status wait_for_orders(const std::stop_token& stop);
   void set_behind(std::string reason);
   base::Deadline deadline() const;
 
@@ -57,12 +53,11 @@ class PurchaseFollower {
   const base::Clock& clock_;
   telemetry::Counter& orders_;
   telemetry::Counter& failures_;
-  std::atomic<bool> stopping_{false};
-  mutable std::mutex mutex_;  // guards behind_ and, against stopping, listener_
-  std::condition_variable stopped_;
+  mutable std::mutex mutex_;  // guards behind_
   std::string behind_ = "the orders have not been read yet";
-  std::unique_ptr<postgres::Listener> listener_;
-  std::thread thread_;
+  std::unique_ptr<postgres::Listener> listener_;  // Used only by task_.
+  int64_t retries_ = 0;                           // Consecutive failures. Used only by task_.
+  base::PeriodicTask task_;
 };
 
 }  // namespace bookstore::suggestions

@@ -4,18 +4,12 @@
 #include <cstdio>
 
 #include "absl/strings/str_format.h"
+#include "base/utf8.h"
 
 namespace bookstore::terminal {
 namespace {
 
 constexpr size_t kBarWidth = 24;
-
-// Characters, not bytes: continuation bytes of UTF-8 are not counted.
-size_t width(std::string_view text) {
-  return static_cast<size_t>(std::count_if(text.begin(), text.end(), [](char c) {
-    return (static_cast<unsigned char>(c) & 0xC0) != 0x80;
-  }));
-}
 
 std::string_view code(Colour colour) {
   switch (colour) {
@@ -39,7 +33,7 @@ std::string_view code(Colour colour) {
 
 void append_cell(std::string& line, const Cell& cell, size_t column_width, bool coloured) {
   line += paint(cell.colour, cell.text, coloured);
-  line.append(column_width - width(cell.text) + 2, ' ');
+  line.append(column_width - base::utf8::count(cell.text) + 2, ' ');
 }
 
 void append_line(std::string& out, std::string line) {
@@ -57,10 +51,10 @@ std::string paint(Colour colour, std::string_view text, bool coloured) {
 std::string format_table(const std::vector<std::string>& header,
                          const std::vector<std::vector<Cell>>& rows, bool coloured) {
   std::vector<size_t> widths;
-  for (const std::string& name : header) widths.push_back(width(name));
+  for (const std::string& name : header) widths.push_back(base::utf8::count(name));
   for (const auto& row : rows)
     for (size_t i = 0; i < row.size() && i < widths.size(); ++i)
-      widths[i] = std::max(widths[i], width(row[i].text));
+      widths[i] = std::max(widths[i], base::utf8::count(row[i].text));
 
   std::string out;
   std::string line;

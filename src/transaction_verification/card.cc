@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/utf8.h"
 #include "transaction_verification/card_brand.h"
 #include "transaction_verification/text.h"
 
@@ -104,7 +105,7 @@ void check_cvc(uint32_t length, const IinRange* range, FieldErrors& errors) {
 
 void check_holder_name(std::string_view name, FieldErrors& errors) {
   if (name.empty()) return;
-  if (characters(name) > kHolderNameCharactersMax) {
+  if (base::utf8::count(name) > kHolderNameCharactersMax) {
     errors.push_back(kNameTooLong);
   } else if (has_control_characters(name) || name.find_first_not_of(" -0123456789") == name.npos ||
              std::count_if(name.begin(), name.end(), is_digit) > kHolderNameDigitsMax) {

@@ -2,6 +2,7 @@
 
 #include <string_view>
 
+#include "base/utf8.h"
 #include "transaction_verification/field_error.h"
 #include "transaction_verification/text.h"
 
@@ -25,7 +26,7 @@ inline void check_line(const LineErrors& wrong, std::string_view text, bool requ
                        FieldErrors& errors) {
   if (blank(text)) {
     if (required) errors.push_back(wrong.required);
-  } else if (characters(text) > kLineCharactersMax) {
+  } else if (base::utf8::count(text) > kLineCharactersMax) {
     errors.push_back(wrong.too_long);
   } else if (has_control_characters(text)) {
     errors.push_back(wrong.invalid);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/typed_text.h"
+#include "base/utf8.h"
 #include "transaction_verification/text.h"
 
 namespace bookstore::transaction_verification {
@@ -66,7 +67,7 @@ void check_postal_code(const AddressRule& rule, std::string_view typed, std::str
     if (rule.requires_field('Z')) errors.push_back(postal_code_missing(rule));
   } else if (rule.postal_pattern.empty()) {
     const bool harmless =
-        characters(typed) <= kPostalCodeBytesMax && !has_control_characters(typed);
+        base::utf8::count(typed) <= kPostalCodeBytesMax && !has_control_characters(typed);
     if (!harmless) errors.push_back(kNoCodeHere);
   } else if (!is_postal_code_of(rule, code)) {
     errors.push_back(postal_code_wrong(rule));

@@ -25,13 +25,6 @@ constexpr bool has_control_characters(std::string_view text) {
   return false;
 }
 
-// Characters, not bytes: 200 of them fit whatever the script.
-constexpr size_t characters(std::string_view text) {
-  size_t count = 0;
-  for (const char c : text) count += (static_cast<unsigned char>(c) & 0xc0) != 0x80 ? 1 : 0;
-  return count;
-}
-
 // Without the spaces around it.
 constexpr std::string_view trimmed(std::string_view text) {
   const size_t first = text.find_first_not_of(' ');

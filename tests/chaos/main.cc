@@ -2,6 +2,7 @@
 #include <CLI/CLI.hpp>
 
 #include "absl/strings/str_join.h"
+#include "cli/command_summary.h"
 #include "platform/services.h"
 #include "telemetry/log.h"
 #include "tests/chaos/chaos.h"
@@ -13,8 +14,7 @@ namespace {
 
 void add_chaos(CLI::App& app, int& exit_code) {
   auto options = std::make_shared<ChaosOptions>();
-  CLI::App* const command = app.add_subcommand(
-      "chaos", "Break a platform in every way under load, and count what went wrong.");
+  CLI::App* const command = app.add_subcommand("chaos", cli::command_summary("chaos"));
   command->add_option("--rounds", options->rounds, "how often each is struck")
       ->capture_default_str()
       ->check(CLI::Range(1, 1'000));
@@ -77,7 +77,7 @@ void add_chaos(CLI::App& app, int& exit_code) {
 
 int main(int argc, char** argv) {
   bookstore::telemetry::init_log("bookstore", bookstore::telemetry::Level::kError);
-  CLI::App app("What attacks Bookstore; './bookstore help' is shorter.", "bookstore");
+  CLI::App app("Fault injection. './bookstore --help' lists all commands.", "bookstore");
   app.require_subcommand(1);
   int exit_code = 0;
   bookstore::chaos::add_chaos(app, exit_code);

@@ -334,9 +334,9 @@ class Storm {
   uint64_t premature_at(const StormChecker& checker, uint64_t& compared) {
     // The same events may have been stored by two claims.
     std::map<std::string, std::set<uint64_t>> stored;
-    const auto rows = sql("SELECT order_id, attempt, host, events FROM orders.event");
+    const auto rows = sql("SELECT order_id, attempt, events FROM orders.event");
     for (const postgres::Row row : rows) {
-      const auto events = causality::decode_bundles(row.text("host"), row.bytes("events"));
+      const auto events = causality::decode_bundles(row.bytes("events"));
       BOOKSTORE_CHECK(events.has_value(), "a stored history is damaged");
       for (const causality::Event& event : *events) {
         const size_t mark = event.host.find('#');

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "base/file.h"
 #include "orders/state.h"
 
 namespace bookstore {
@@ -17,11 +18,9 @@ namespace {
 const std::filesystem::path kRoot = BOOKSTORE_SOURCE_DIR;
 
 std::string read(const std::filesystem::path& path) {
-  std::ifstream file(kRoot / path);
-  EXPECT_TRUE(file) << path << " is missing";
-  std::stringstream text;
-  text << file.rdbuf();
-  return text.str();
+  const auto text = base::read_file(kRoot / path);
+  EXPECT_TRUE(text.ok()) << text.status();
+  return text.value_or("");
 }
 
 // The page with what lies between the marks replaced; empty without them.

@@ -12,6 +12,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
+#include "base/file.h"
 #include "cli/admin_client.h"
 #include "cli/audit.h"
 #include "matrix.h"
@@ -68,10 +69,8 @@ std::string patient_policy() {
 }
 
 std::vector<Cell> chosen_cells() {
-  std::ifstream file(BOOKSTORE_SOURCE_DIR "/tests/faults/matrix.txt");
-  std::stringstream text;
-  text << file.rdbuf();
-  std::vector<Cell> cells = read_matrix(text.str()).value();
+  const std::string text = base::read_file(BOOKSTORE_SOURCE_DIR "/tests/faults/matrix.txt").value();
+  std::vector<Cell> cells = read_matrix(text).value();
   if (const char* seed = std::getenv("BOOKSTORE_SLICE"); seed != nullptr && *seed != '\0')
     cells = slice(cells, seed);
   // Not one after the other at the same service: its log counts what comes again soon.

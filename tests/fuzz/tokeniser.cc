@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <string>
 
-#include "embedding/unicode.h"
+#include "base/utf8.h"
 #include "expect.h"
 
 namespace bookstore::embedding {
@@ -43,7 +43,7 @@ void check(const Tokeniser& tokeniser, std::string_view text, size_t length_max)
 
   // Bytes that are no UTF-8 are as if they were not there.
   std::string clean;
-  for (const char32_t c : decode_utf8(text)) append_utf8(c, clean);
+  for (const char32_t c : base::utf8::decode(text)) base::utf8::append(c, clean);
   FUZZ_EXPECT(tokeniser.encode(clean, length_max, SpecialTokens::kAsText) == as_text);
   // A shorter limit gives a beginning.
   const auto shorter = tokeniser.encode(text, 2 + length_max / 3, SpecialTokens::kAsText);

@@ -4,6 +4,8 @@
 #include <regex>
 #include <set>
 
+#include "base/utf8.h"
+
 namespace bookstore::integration {
 namespace {
 
@@ -49,11 +51,6 @@ int match(const std::vector<std::string>& pattern, const std::vector<std::string
     ++literals;
   }
   return literals;
-}
-
-size_t characters(std::string_view text) {
-  return static_cast<size_t>(
-      std::count_if(text.begin(), text.end(), [](char c) { return (c & 0xc0) != 0x80; }));
 }
 
 bool has_type(const json::Value& value, std::string_view type) {
@@ -190,10 +187,10 @@ void Contract::check(const json::Value& given, const json::Value& value, const s
       if (value.is_string() && !matches(std::string(value.get_string()), rule.as_string()))
         wrong(word);
     } else if (word == "minLength") {
-      if (value.is_string() && characters(value.get_string()) < rule.to_number<size_t>())
+      if (value.is_string() && base::utf8::count(value.get_string()) < rule.to_number<size_t>())
         wrong(word);
     } else if (word == "maxLength") {
-      if (value.is_string() && characters(value.get_string()) > rule.to_number<size_t>())
+      if (value.is_string() && base::utf8::count(value.get_string()) > rule.to_number<size_t>())
         wrong(word);
     } else if (word == "minimum") {
       if (value.is_number() && value.to_number<double>() < rule.to_number<double>()) wrong(word);

@@ -4,6 +4,7 @@
 
 #include <thread>
 
+#include "base/file.h"
 #include "contracts/methods.h"
 #include "orders/store.h"
 #include "payment/vault_sweeper.h"
@@ -18,7 +19,7 @@ class Review : public RunningPlatform {
   void SetUp() override {
     RunningPlatform::SetUp();
     if (IsSkipped()) return;
-    auto token = platform::read_file(platform().endpoints().admin_token_file);
+    auto token = base::read_file(platform().endpoints().admin_token_file);
     ASSERT_TRUE(token.ok()) << token.status();
     token_ = token->substr(0, 64);
   }

@@ -7,6 +7,7 @@
 #include <cstdlib>
 
 #include "absl/strings/str_cat.h"
+#include "base/file.h"
 #include "base/status.h"
 #include "catalogue/import.h"
 #include "http/client.h"
@@ -262,7 +263,7 @@ std::string TestPlatform::unexpected_ends() const {
 }
 
 std::string TestPlatform::everything_printed() const {
-  const auto text = platform::read_file(state_->logs() / "platform.log");
+  const auto text = base::read_file(state_->logs() / "platform.log");
   return text.ok() ? *text : "";
 }
 

@@ -7,8 +7,8 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "base/status.h"
+#include "base/utf8.h"
 #include "embedding/model_files.h"
-#include "embedding/unicode.h"
 #include "json/json.h"
 #include "platform/layout.h"
 #include "terminal/console.h"
@@ -89,7 +89,7 @@ void compare_code_points(Collector& collector, size_t length_max, uint64_t step)
                         const auto c = static_cast<char32_t>(number * step);
                         if (c >= 0xD800 && c <= 0xDFFF) return std::nullopt;
                         std::string text = context.before;
-                        embedding::append_utf8(c, text);
+                        base::utf8::append(c, text);
                         return text + context.after;
                       });
   }
@@ -149,7 +149,7 @@ std::vector<std::string> thin_out(const std::vector<std::string>& tokens, uint64
   const std::vector<std::string> specials = kept;
   for (const std::string& token : tokens) {
     if (std::find(specials.begin(), specials.end(), token) != specials.end()) continue;
-    const size_t letters = embedding::decode_utf8(token).size();
+    const size_t letters = base::utf8::count(token);
     if (engine() % 10 == 0 || (letters <= 3 && engine() % 2 == 0)) kept.push_back(token);
   }
   return kept;

@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_format.h"
 #include "base/check.h"
+#include "base/utf8.h"
 #include "embedding/unicode.h"
 
 namespace bookstore::conformance {
@@ -104,7 +105,7 @@ class TokeniserTexts::Writer {
 
  private:
   uint64_t below(uint64_t bound) { return engine_() % bound; }
-  void add(char32_t c) { embedding::append_utf8(c, out_); }
+  void add(char32_t c) { base::utf8::append(c, out_); }
 
   template <size_t kCount>
   char32_t one_of(const Block (&blocks)[kCount]) {
@@ -129,7 +130,7 @@ class TokeniserTexts::Writer {
   std::u32string letters() {
     std::string text = word();
     for (size_t parts = below(3); parts > 0; --parts) text += continuation();
-    return embedding::decode_utf8(text);
+    return base::utf8::decode(text);
   }
   void add_all(const std::u32string& text) {
     for (const char32_t c : text) add(c);
@@ -286,7 +287,7 @@ std::string TokeniserTexts::text(uint64_t number) const {
 
 std::string escape_text(std::string_view text) {
   std::string out;
-  for (const char32_t c : embedding::decode_utf8(text)) {
+  for (const char32_t c : base::utf8::decode(text)) {
     if (c >= 0x20 && c < 0x7F && c != '\\') {
       out += static_cast<char>(c);
     } else {

@@ -4,6 +4,7 @@
 
 #include <set>
 
+#include "base/utf8.h"
 #include "embedding/unicode.h"
 
 namespace bookstore::conformance {
@@ -30,9 +31,9 @@ TEST(TokeniserTexts, EveryTextIsUtf8AndEveryDifficultyOccurs) {
   size_t special = 0, mark = 0, joiner = 0, cjk = 0, private_use = 0, long_line = 0, control = 0;
   for (uint64_t number = 0; number < 4000; ++number) {
     const std::string text = texts.text(number);
-    const std::u32string points = embedding::decode_utf8(text);
+    const std::u32string points = base::utf8::decode(text);
     std::string back;
-    for (const char32_t c : points) embedding::append_utf8(c, back);
+    for (const char32_t c : points) base::utf8::append(c, back);
     EXPECT_EQ(back, text) << number;
     special += text.find("[SEP]") != text.npos;
     mark += points.find(U'\x301') != points.npos;

@@ -11,28 +11,26 @@ enable_testing()
 
 foreach(folder IN ITEMS
     # layer 0
-    base
+    lib/base
     # layer 1
-    json causality resilience raft crypto telemetry contracts terminal
+    lib/json lib/causality lib/resilience lib/raft lib/crypto lib/telemetry lib/terminal
+    domain/contracts
     # layer 2
-    embedding rpc http postgres
+    lib/embedding lib/rpc lib/http lib/postgres
     # layer 3
-    catalogue orders executor_client participant process
+    domain/catalogue domain/orders domain/executor_client domain/participant lib/process
     # layer 4
-    transaction_verification fraud_detection suggestions inventory payment
-    checkout order_executor platform covers
+    services/transaction_verification services/fraud_detection services/suggestions
+    services/inventory services/payment domain/checkout services/order_executor tools/platform
+    domain/covers
     # layer 5
-    orchestrator cli)
-  if(EXISTS "${CMAKE_SOURCE_DIR}/src/${folder}/CMakeLists.txt")
-    add_subdirectory(src/${folder})
-  endif()
+    services/orchestrator tools/cli)
+  add_subdirectory(src/${folder})
 endforeach()
 
 set(CMAKE_UNITY_BUILD ${BOOKSTORE_UNITY})
-foreach(folder IN ITEMS apps bench tests)
-  if(EXISTS "${CMAKE_SOURCE_DIR}/${folder}/CMakeLists.txt")
-    add_subdirectory(${folder})
-  endif()
-endforeach()
+add_subdirectory(apps)
+add_subdirectory(bench)
+add_subdirectory(tests)
 
 bookstore_check_includes()

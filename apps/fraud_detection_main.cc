@@ -1,5 +1,5 @@
 // The process that scores the risk of orders.
-#include "causality/ledger.h"
+#include "causality/order_registry.h"
 #include "crypto/platform_key.h"
 #include "fraud_detection/options.h"
 #include "fraud_detection/service.h"

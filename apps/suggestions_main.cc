@@ -3,10 +3,10 @@
 #include "process/checker_options.h"
 #include "process/process.h"
 #include "rpc/clean_up.h"
-#include "suggestions/models.h"
-#include "suggestions/purchase_follower.h"
+#include "suggestions/purchases/purchase_follower.h"
 #include "suggestions/service.h"
-#include "suggestions/store.h"
+#include "suggestions/vectors/models.h"
+#include "suggestions/vectors/store.h"
 
 namespace {
 

@@ -1,7 +1,7 @@
 // The process that checks cards and billing addresses before payment.
 #include <string>
 
-#include "causality/ledger.h"
+#include "causality/order_registry.h"
 #include "process/checker_options.h"
 #include "process/process.h"
 #include "rpc/clean_up.h"

@@ -15,7 +15,7 @@
 #include "bench/search/generated_catalogue.h"
 #include "bench/search/search_bench.h"
 #include "cli/command_summary.h"
-#include "platform/layout.h"
+#include "platform/state/install_paths.h"
 #include "telemetry/log.h"
 
 namespace bookstore::bench {

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Writes src/transaction_verification/address_tables.inc and address_examples.inc.
+"""Writes src/services/transaction_verification/address_tables.inc and address_examples.inc.
 
 Source: the address metadata that Google publishes for libaddressinput (Apache-2.0), as the PyPI
 package google-i18n-address 3.1.1 carries it (data only; BSD-3-Clause):
@@ -9,7 +9,7 @@ package google-i18n-address 3.1.1 carries it (data only; BSD-3-Clause):
 
 Facts carry over (required fields, postal patterns, postal prefixes of regions, examples), with the
 corrections below; the regular expressions become the pattern language of
-src/transaction_verification/postal_pattern.h.
+src/services/transaction_verification/postal_pattern.h.
 """
 import json
 import pathlib
@@ -22,7 +22,7 @@ except ImportError:
     import sre_parse as sre
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
-OUT = ROOT / "src" / "transaction_verification"
+OUT = ROOT / "src" / "services" / "transaction_verification"
 SOURCE = "google-i18n-address 3.1.1 (libaddressinput's metadata)"
 # Where the source is behind what the posts do today, or refuses what people there write. Patterns
 # have no blanks and hyphens, and not the country's own letters: those are optional everywhere.

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Writes src/embedding/unicode_tables.inc: the Unicode facts our tokeniser needs.
+"""Writes src/lib/embedding/tokenizer/unicode_tables.inc: the Unicode facts our tokeniser needs.
 
-usage: tools/make_unicode_tables.py [--check] > src/embedding/unicode_tables.inc
+usage: tools/make_unicode_tables.py [--check] > src/lib/embedding/tokenizer/unicode_tables.inc
 needs: pip install unicodedata2==17.0.1   (Unicode 17 data), perl (the age of a code point)
        --check also needs: pip install tokenizers==0.23.3
 

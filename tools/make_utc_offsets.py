@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Writes src/fraud_detection/utc_offsets.inc: countries with one standard time everywhere.
+"""Writes src/services/fraud_detection/utc_offsets.inc: countries with one standard time everywhere.
 
 usage: tools/make_utc_offsets.py   (reads /usr/share/zoneinfo of the package tzdata, public domain)
 """
@@ -28,7 +28,7 @@ def main():
     offsets["XK"] = offsets["RS"]  # Kosovo has no zone of its own
     version = (ZONES / "tzdata.zi").read_text().splitlines()[0].split()[-1]
     rows = [f'    {{"{c}", {min(m)}}},' for c, m in sorted(offsets.items()) if len(m) == 1]
-    (ROOT / "src/fraud_detection/utc_offsets.inc").write_text(
+    (ROOT / "src/services/fraud_detection/utc_offsets.inc").write_text(
         f"// Made by tools/make_utc_offsets.py from tzdata {version}. Do not edit.\n"
         "// clang-format off\nconstexpr UtcOffset kUtcOffsets[] = {\n" + "\n".join(rows) + "\n};\n")
     print(len(rows), "countries of", len(offsets))

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Line coverage of src/raft from gcov's counters, and which lines nobody ran.
+"""Line coverage of src/lib/raft from gcov's counters, and which lines nobody ran.
 
 usage: raft_coverage.py SOURCE_ROOT BUILD_FOLDER
 Fails below 95 %, and for a line that did not run and that tests/coverage/raft.txt does not explain.
@@ -28,7 +28,7 @@ def read_counters(root, build):
             report = json.loads(document)
             for file in report["files"]:
                 name = pathlib.Path(report["current_working_directory"], file["file"]).resolve()
-                if name.parent != root / "src" / "raft" or name.name.endswith("_test.cc"):
+                if root / "src" / "lib" / "raft" not in name.parents or name.name.endswith("_test.cc"):
                     continue
                 for line in file["lines"]:
                     seen = counts[name].get(line["line_number"], 0)
@@ -52,7 +52,7 @@ def main():
     explained = read_explained(root / "tests" / "coverage" / "raft.txt")
     covered = lines = unexplained = 0
     missed = []
-    print(f"{'src/raft':<24}{'lines':>7}{'ran':>9}")
+    print(f"{'src/lib/raft':<24}{'lines':>7}{'ran':>9}")
     for file in sorted(counts):
         ran = sum(count > 0 for count in counts[file].values())
         covered, lines = covered + ran, lines + len(counts[file])

@@ -25,7 +25,7 @@ fuzz           libFuzzer under ASan and UBSan, 60 s a target; --only TARGET, --s
 tokenizer      token ids of a million texts and of every code point are those of the tokenizers library
 schemathesis   every operation of the served OpenAPI document, all checks and phases of Schemathesis
 canary         marked card numbers through the platform: none in logs, database, dumps, order log, cores
-coverage       which lines of src/raft run in its tests: at least 95 %, and the rest explained
+coverage       which lines of src/lib/raft run in its tests: at least 95 %, and the rest explained
 readme         the commands of the README, as they stand there, on a platform of their own
 headers        every header compiles alone
 format         clang-format finds nothing to change, shellcheck nothing to say, and the alerts for Prometheus ring
@@ -349,7 +349,7 @@ suite_coverage() {
   build coverage "${tests[@]}"
   find "$ROOT/build/coverage" -name '*.gcda' -delete
   run_ctest coverage ctest -R "^($(IFS='|' && echo "${tests[*]}"))\$"
-  tally "coverage: src/raft, 95 % of its lines or more, the others explained" \
+  tally "coverage: src/lib/raft, 95 % of its lines or more, the others explained" \
     python3 "$ROOT/tools/raft_coverage.py" "$ROOT" "$ROOT/build/coverage"
 }
 

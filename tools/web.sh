@@ -5,8 +5,8 @@
 # build/web/routes.json.
 build_web() {
   local pages=$ROOT/build/web work=$ROOT/build/web-work
-  is_newer_than "$pages/routes.json" "$ROOT/web" "$ROOT/tools/web.sh" "$ROOT"/src/transaction_verification/*.inc \
-    "$ROOT/src/base/currency.cc" || return 0
+  is_newer_than "$pages/routes.json" "$ROOT/web" "$ROOT/tools/web.sh" "$ROOT"/src/services/transaction_verification/*.inc \
+    "$ROOT/src/lib/base/currency.cc" || return 0
   say "building the web pages"
   rm -rf -- "$pages.part" "$work/tables"
   mkdir -p -- "$work/tables"

@@ -13,11 +13,11 @@
 #include "bench/load/disk_probe.h"
 #include "bench/load/load.h"
 #include "bench/load/order_ends.h"
-#include "catalogue/import.h"
+#include "catalogue/import/import.h"
 #include "catalogue/store.h"
 #include "json/json.h"
+#include "platform/os/ports.h"
 #include "platform/platform.h"
-#include "platform/ports.h"
 
 namespace bookstore::bench {
 namespace {

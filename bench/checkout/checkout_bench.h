@@ -10,8 +10,8 @@
 #include "absl/status/statusor.h"
 #include "bench/checkout/checkout_report.h"
 #include "bench/load/schedule.h"
-#include "platform/layout.h"
 #include "platform/platform.h"
+#include "platform/state/install_paths.h"
 #include "terminal/console.h"
 
 namespace bookstore::bench {

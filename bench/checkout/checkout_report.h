@@ -9,8 +9,8 @@
 #include "bench/load/latency_histogram.h"
 #include "bench/load/platform_reading.h"
 #include "bench/load/stretch.h"
-#include "cli/audit.h"
-#include "cli/causality_check.h"
+#include "cli/audit/audit.h"
+#include "cli/audit/causality_check.h"
 #include "json/fwd.h"
 #include "terminal/console.h"
 

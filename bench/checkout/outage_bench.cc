@@ -13,9 +13,9 @@
 #include "base/ids.h"
 #include "base/status.h"
 #include "bench/load/load.h"
-#include "cli/shop.h"
+#include "cli/demo/shop_client.h"
 #include "json/json.h"
-#include "platform/status_file.h"
+#include "platform/supervisor/status_file.h"
 
 namespace bookstore::bench {
 namespace {

@@ -14,8 +14,8 @@
 #include "base/deadline.h"
 #include "base/status.h"
 #include "http/client.h"
-#include "platform/layout.h"
-#include "platform/ports.h"
+#include "platform/os/ports.h"
+#include "platform/state/install_paths.h"
 
 namespace bookstore::bench {
 namespace {

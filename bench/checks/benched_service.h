@@ -8,7 +8,7 @@
 #include "absl/status/statusor.h"
 #include "base/clock.h"
 #include "base/random.h"
-#include "platform/child.h"
+#include "platform/supervisor/subprocess.h"
 
 namespace bookstore::bench {
 

@@ -12,7 +12,7 @@
 
 #include "base/clock.h"
 #include "causality/vector_clock.h"
-#include "checkout/steps.h"
+#include "checkout/validation/step_messages.h"
 #include "rpc/client.h"
 
 namespace bookstore::bench {

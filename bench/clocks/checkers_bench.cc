@@ -13,9 +13,9 @@
 #include "bench/load/platform_reading.h"
 #include "http/client.h"
 #include "json/json.h"
-#include "platform/ports.h"
-#include "platform/processes.h"
-#include "platform/services.h"
+#include "platform/os/ports.h"
+#include "platform/os/procfs.h"
+#include "platform/service_specs.h"
 #include "terminal/console.h"
 
 namespace bookstore::bench {

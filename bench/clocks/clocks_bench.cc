@@ -15,7 +15,7 @@
 #include "base/clock.h"
 #include "base/ids.h"
 #include "base/random.h"
-#include "causality/ledger.h"
+#include "causality/order_registry.h"
 #include "json/json.h"
 #include "rpc/order_metadata.h"
 

@@ -7,7 +7,7 @@
 #include "absl/status/statusor.h"
 #include "base/clock.h"
 #include "base/random.h"
-#include "platform/signals.h"
+#include "platform/supervisor/signals.h"
 
 namespace bookstore::bench {
 

@@ -11,7 +11,7 @@
 #include "bench/cluster/member_processes.h"
 #include "bench/cluster/submit_request.h"
 #include "contracts/method.h"
-#include "platform/ports.h"
+#include "platform/os/ports.h"
 
 namespace bookstore::bench {
 namespace {

@@ -6,9 +6,9 @@
 #include "bench/cluster/submit_request.h"
 #include "contracts/methods.h"
 #include "executor_client/client.h"
-#include "platform/executor_group.h"
-#include "platform/layout.h"
-#include "platform/ports.h"
+#include "platform/cluster_bootstrap.h"
+#include "platform/os/ports.h"
+#include "platform/state/install_paths.h"
 
 namespace bookstore::bench {
 namespace {

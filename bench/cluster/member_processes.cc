@@ -10,7 +10,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/status.h"
-#include "platform/processes.h"
+#include "platform/os/procfs.h"
 
 namespace bookstore::bench {
 namespace {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "platform/child.h"
+#include "platform/supervisor/subprocess.h"
 
 namespace bookstore::bench {
 

@@ -4,7 +4,7 @@
 
 #include "base/check.h"
 #include "causality/vector_clock.h"
-#include "checkout/steps.h"
+#include "checkout/validation/step_messages.h"
 
 namespace bookstore::bench {
 namespace {

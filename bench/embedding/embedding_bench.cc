@@ -19,7 +19,7 @@
 #include "embedding/bulk.h"
 #include "embedding/model.h"
 #include "json/json.h"
-#include "platform/layout.h"
+#include "platform/state/install_paths.h"
 #include "terminal/console.h"
 
 namespace bookstore::bench {

@@ -6,9 +6,9 @@
 #include "absl/strings/str_cat.h"
 #include "base/file.h"
 #include "base/status.h"
-#include "catalogue/book_table.h"
-#include "catalogue/csv.h"
-#include "suggestions/book_text.h"
+#include "catalogue/import/book_csv.h"
+#include "catalogue/import/csv.h"
+#include "suggestions/vectors/book_text.h"
 
 namespace bookstore::bench {
 namespace {

@@ -10,7 +10,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "platform/fd.h"
+#include "platform/os/fd.h"
 
 namespace bookstore::bench {
 

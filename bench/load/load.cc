@@ -15,7 +15,7 @@
 #include "base/ids.h"
 #include "base/status.h"
 #include "bench/load/load_connection.h"
-#include "cli/shop.h"
+#include "cli/demo/shop_client.h"
 
 namespace bookstore::bench {
 namespace {

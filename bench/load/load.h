@@ -10,7 +10,7 @@
 #include "base/clock.h"
 #include "base/random.h"
 #include "bench/load/schedule.h"
-#include "platform/address.h"
+#include "platform/state/address.h"
 
 namespace bookstore::bench {
 

@@ -10,7 +10,7 @@
 #include <cstring>
 
 #include "base/status.h"
-#include "cli/shop.h"
+#include "cli/demo/shop_client.h"
 #include "json/json.h"
 
 namespace bookstore::bench {

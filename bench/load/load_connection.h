@@ -4,7 +4,7 @@
 #include <string>
 
 #include "bench/load/load.h"
-#include "platform/fd.h"
+#include "platform/os/fd.h"
 
 namespace bookstore::bench {
 

@@ -12,12 +12,12 @@
 #include "absl/strings/str_cat.h"
 #include "base/status.h"
 #include "http/client.h"
-#include "platform/child.h"
-#include "platform/executor_group.h"
-#include "platform/layout.h"
-#include "platform/ports.h"
-#include "platform/services.h"
-#include "platform/status_file.h"
+#include "platform/cluster_bootstrap.h"
+#include "platform/os/ports.h"
+#include "platform/service_specs.h"
+#include "platform/state/install_paths.h"
+#include "platform/supervisor/status_file.h"
+#include "platform/supervisor/subprocess.h"
 #include "postgres/connection.h"
 
 namespace bookstore::bench {

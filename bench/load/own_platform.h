@@ -13,9 +13,9 @@
 #include "base/clock.h"
 #include "base/deadline.h"
 #include "base/random.h"
-#include "platform/endpoints.h"
-#include "platform/state_dir.h"
-#include "platform/supervisor.h"
+#include "platform/state/endpoints.h"
+#include "platform/state/state_dir.h"
+#include "platform/supervisor/supervisor.h"
 
 namespace bookstore::bench {
 

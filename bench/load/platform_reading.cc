@@ -7,9 +7,9 @@
 
 #include "base/status.h"
 #include "http/client.h"
-#include "platform/processes.h"
-#include "platform/services.h"
-#include "platform/status_file.h"
+#include "platform/os/procfs.h"
+#include "platform/service_specs.h"
+#include "platform/supervisor/status_file.h"
 
 namespace bookstore::bench {
 namespace {

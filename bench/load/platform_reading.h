@@ -9,8 +9,8 @@
 
 #include "absl/status/statusor.h"
 #include "base/clock.h"
-#include "platform/endpoints.h"
-#include "platform/state_dir.h"
+#include "platform/state/endpoints.h"
+#include "platform/state/state_dir.h"
 #include "postgres/pool.h"
 
 namespace bookstore::bench {

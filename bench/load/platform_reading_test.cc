@@ -4,7 +4,7 @@
 #include <unistd.h>
 
 #include "bench/load/load.h"
-#include "platform/processes.h"
+#include "platform/os/procfs.h"
 
 namespace bookstore::bench {
 namespace {

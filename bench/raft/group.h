@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "base/random.h"
-#include "raft/memory_storage.h"
+#include "raft/log/memory_storage.h"
 #include "raft/node.h"
 
 namespace bookstore::bench {

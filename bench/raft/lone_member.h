@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "base/random.h"
-#include "order_executor/member.h"
+#include "order_executor/replication/raft_driver.h"
 
 namespace bookstore::bench {
 

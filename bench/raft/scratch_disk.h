@@ -3,7 +3,7 @@
 #include <memory>
 #include <string>
 
-#include "order_executor/posix_disk.h"
+#include "order_executor/storage/posix_disk.h"
 
 namespace bookstore::bench {
 

@@ -5,7 +5,7 @@
 #include <map>
 
 #include "base/check.h"
-#include "suggestions/book_text.h"
+#include "suggestions/vectors/book_text.h"
 
 namespace bookstore::recommend {
 namespace {

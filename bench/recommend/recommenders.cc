@@ -5,7 +5,7 @@
 #include <numeric>
 #include <unordered_map>
 
-#include "suggestions/demand.h"
+#include "suggestions/ranking/demand.h"
 
 namespace bookstore::recommend {
 namespace {

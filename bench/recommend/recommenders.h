@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "bench/recommend/purchase_history.h"
-#include "suggestions/co_purchase.h"
-#include "suggestions/ranking.h"
+#include "suggestions/ranking/co_purchase.h"
+#include "suggestions/ranking/ranking.h"
 
 namespace bookstore::recommend {
 
@@ -35,7 +35,7 @@ class Training {
   double end_week() const { return end_week_; }
   // Different buyers of a title, of a pair.
   int64_t buyers(Item item) const { return buyers_[item]; }
-  // How a title sells at the end (suggestions/demand.h).
+  // How a title sells at the end (suggestions/ranking/demand.h).
   double demand(Item item) const;
   const std::vector<std::pair<Item, int64_t>>& bought_with(Item item) const { return pairs_[item]; }
 

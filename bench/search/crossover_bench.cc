@@ -8,8 +8,8 @@
 #include "absl/strings/str_format.h"
 #include "base/status.h"
 #include "json/json.h"
-#include "suggestions/vector_index.h"
-#include "suggestions/vector_search.h"
+#include "suggestions/vectors/vector_index.h"
+#include "suggestions/vectors/vector_search.h"
 #include "terminal/console.h"
 
 namespace bookstore::bench {

@@ -5,8 +5,8 @@
 #include <map>
 #include <set>
 
-#include "catalogue/book_table.h"
-#include "catalogue/csv.h"
+#include "catalogue/import/book_csv.h"
+#include "catalogue/import/csv.h"
 
 namespace bookstore::bench {
 namespace {

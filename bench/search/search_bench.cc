@@ -16,18 +16,18 @@
 #include "bench/recommend/interval_json.h"
 #include "bench/search/crossover_bench.h"
 #include "bench/search/ranking_quality.h"
-#include "catalogue/fusion.h"
 #include "catalogue/isbn.h"
-#include "catalogue/keyword_search.h"
+#include "catalogue/search/keyword_search.h"
+#include "catalogue/search/rank_fusion.h"
 #include "catalogue/store.h"
 #include "embedding/model.h"
 #include "json/json.h"
-#include "platform/endpoints.h"
-#include "platform/layout.h"
-#include "platform/state_dir.h"
+#include "platform/state/endpoints.h"
+#include "platform/state/install_paths.h"
+#include "platform/state/state_dir.h"
 #include "postgres/pool.h"
-#include "suggestions/vector_index.h"
-#include "suggestions/vector_search.h"
+#include "suggestions/vectors/vector_index.h"
+#include "suggestions/vectors/vector_search.h"
 #include "terminal/console.h"
 
 namespace bookstore::bench {
@@ -103,7 +103,8 @@ Interval interval_of(const std::vector<double>& values, uint64_t seed) {
 }
 
 // How near the nearest book is to questions that have an answer and to those that have none, and
-// which of them got one: what the least likeness of an answer (catalogue/fusion.cc) is chosen by.
+// which of them got one: what the least likeness of an answer (catalogue/search/rank_fusion.cc) is
+// chosen by.
 absl::StatusOr<json::Object> refusals(Searcher& searcher, const embedding::Model& model,
                                       const std::vector<LabelledQuestion>& questions,
                                       std::vector<std::vector<terminal::Cell>>& rows) {

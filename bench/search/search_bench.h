@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <string>
 
-#include "platform/layout.h"
+#include "platform/state/install_paths.h"
 
 namespace bookstore::bench {
 

@@ -12,13 +12,13 @@
 #include "base/clock.h"
 #include "base/ids.h"
 #include "base/random.h"
-#include "cli/audit.h"
-#include "cli/shop.h"
+#include "cli/audit/audit.h"
+#include "cli/demo/shop_client.h"
 #include "json/json.h"
-#include "platform/child.h"
-#include "platform/ports.h"
-#include "platform/state_dir.h"
-#include "platform/status_file.h"
+#include "platform/os/ports.h"
+#include "platform/state/state_dir.h"
+#include "platform/supervisor/status_file.h"
+#include "platform/supervisor/subprocess.h"
 
 namespace bookstore::chaos {
 namespace {

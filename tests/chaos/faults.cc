@@ -15,10 +15,10 @@
 #include "base/status.h"
 #include "bench/load/load.h"
 #include "cli/admin_client.h"
-#include "platform/executor_group.h"
-#include "platform/layout.h"
-#include "platform/ports.h"
-#include "platform/services.h"
+#include "platform/cluster_bootstrap.h"
+#include "platform/os/ports.h"
+#include "platform/service_specs.h"
+#include "platform/state/install_paths.h"
 
 namespace bookstore::chaos {
 namespace {

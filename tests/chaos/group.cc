@@ -5,8 +5,8 @@
 #include <thread>
 
 #include "absl/strings/str_cat.h"
-#include "executor_client/group_report.h"
-#include "platform/executor_group.h"
+#include "executor_client/cluster_report.h"
+#include "platform/cluster_bootstrap.h"
 
 namespace bookstore::chaos {
 namespace {

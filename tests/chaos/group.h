@@ -8,7 +8,7 @@
 #include "base/deadline.h"
 #include "base/random.h"
 #include "executor_client/client.h"
-#include "platform/endpoints.h"
+#include "platform/state/endpoints.h"
 
 namespace bookstore::chaos {
 

@@ -3,7 +3,7 @@
 
 #include "absl/strings/str_join.h"
 #include "cli/command_summary.h"
-#include "platform/services.h"
+#include "platform/service_specs.h"
 #include "telemetry/log.h"
 #include "tests/chaos/chaos.h"
 #include "tests/chaos/victims.h"

@@ -11,7 +11,7 @@
 #include "base/deadline.h"
 #include "base/random.h"
 #include "http/client.h"
-#include "platform/endpoints.h"
+#include "platform/state/endpoints.h"
 
 namespace bookstore::chaos {
 

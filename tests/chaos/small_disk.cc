@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "platform/fd.h"
+#include "platform/os/fd.h"
 
 namespace bookstore::chaos {
 

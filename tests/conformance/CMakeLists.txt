@@ -1,3 +1,3 @@
 add_subdirectory(cards)
 add_subdirectory(raft)
-add_subdirectory(tokeniser)
+add_subdirectory(tokenizer)

@@ -9,7 +9,7 @@
 #include <thread>
 
 #include "base/ids.h"
-#include "cli/audit.h"
+#include "cli/audit/audit.h"
 #include "crash_platform.h"
 #include "json/json.h"
 #include "operator.h"

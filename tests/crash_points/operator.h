@@ -4,7 +4,7 @@
 
 #include "absl/status/statusor.h"
 #include "http/client.h"
-#include "platform/endpoints.h"
+#include "platform/state/endpoints.h"
 
 namespace bookstore::crash_points {
 

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "cli/shop.h"
+#include "cli/demo/shop_client.h"
 
 namespace bookstore::crash_points {
 

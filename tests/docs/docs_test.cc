@@ -67,7 +67,7 @@ TEST(Docs, EveryFileThatAPageNamesExists) {
   }
 }
 
-// "`src/orders/state.cc`: `legal_move(`" promises that the reader finds it there.
+// "`src/domain/orders/state.cc`: `legal_move(`" promises that the reader finds it there.
 TEST(Docs, EveryLineThatAPageQuotesIsInItsFile) {
   const std::regex quote_pattern("`(src/[a-z0-9_/.]+)`: `([^`]+)`");
   size_t quotes = 0;

@@ -8,7 +8,7 @@
 #include <mutex>
 #include <thread>
 
-#include "cli/audit.h"
+#include "cli/audit/audit.h"
 #include "running_platform.h"
 #include "tests/chaos/small_disk.h"
 #include "tests/fakes/postgres/two_servers.h"

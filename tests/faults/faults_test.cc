@@ -14,13 +14,13 @@
 #include "absl/strings/str_split.h"
 #include "base/file.h"
 #include "cli/admin_client.h"
-#include "cli/audit.h"
+#include "cli/audit/audit.h"
+#include "fault_injector.h"
 #include "matrix.h"
-#include "platform/executor_group.h"
+#include "platform/cluster_bootstrap.h"
 #include "resilience/built_in_policy.h"
 #include "resilience/policy_file.h"
 #include "running_platform.h"
-#include "spoiler.h"
 #include "tests/chaos/group.h"
 #include "tests/chaos/patient_buyer.h"
 
@@ -46,7 +46,7 @@ constexpr Statement kNewest{
 // The provider is itself again.
 constexpr Statement kProviderIsWell{"UPDATE sandbox.fault SET calls = 0"};
 
-// The card whose payments go wrong so (src/payment/README.md).
+// The card whose payments go wrong so (src/services/payment/README.md).
 std::string card_of(const std::string& fault) {
   static const std::map<std::string, std::string> kCards = {
       {"down", "4000009906000008"},   {"slow", "4000009904000000"},

@@ -16,7 +16,7 @@ macro(bookstore_fuzz_target)
     message(FATAL_ERROR "tests/fuzz/corpus/${FUZZ_NAME} is empty: give the fuzzer a few good inputs")
   endif()
   add_executable(${target} ${FUZZ_SOURCES})
-  target_include_directories(${target} PRIVATE "${CMAKE_SOURCE_DIR}/src" "${CMAKE_CURRENT_SOURCE_DIR}")
+  target_include_directories(${target} PRIVATE "${CMAKE_CURRENT_SOURCE_DIR}")
   target_link_libraries(${target} PRIVATE ${FUZZ_DEPS})
   if(BOOKSTORE_FUZZING)
     target_link_options(${target} PRIVATE -fsanitize=fuzzer)
@@ -43,7 +43,7 @@ bookstore_fuzz_target(NAME fraud_rules SOURCES fraud_rules.cc DEPS fraud_detecti
 bookstore_fuzz_target(NAME forwarded_for SOURCES forwarded_for.cc DEPS http)
 bookstore_fuzz_target(NAME model_config SOURCES model_config.cc DEPS embedding)
 bookstore_fuzz_target(NAME safetensors SOURCES safetensors.cc DEPS embedding)
-bookstore_fuzz_target(NAME tokeniser SOURCES tokeniser.cc DEPS embedding_core)
+bookstore_fuzz_target(NAME tokenizer SOURCES tokenizer.cc DEPS embedding_core)
 bookstore_fuzz_target(NAME verification_calls SOURCES verification_calls.cc message_builder.cc
                       DEPS transaction_verification)
 

@@ -4,9 +4,9 @@
 #include <string>
 #include <string_view>
 
-#include "base/typed_text.h"
-#include "checkout/card_number.h"
-#include "checkout/request.h"
+#include "base/text/clean_text.h"
+#include "checkout/api/card_number.h"
+#include "checkout/api/request.h"
 #include "expect.h"
 
 namespace bookstore::checkout {

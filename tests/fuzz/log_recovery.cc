@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "expect.h"
-#include "order_executor/group_log.h"
+#include "order_executor/storage/raft_storage.h"
 #include "tests/fakes/order_executor/simulated_disk.h"
 
 namespace {

@@ -1,11 +1,11 @@
 // The JSON files of a model folder, from strangers: each is refused in one sentence or means
 // something that can be used.
-#include "embedding/model_config.h"
+#include "embedding/loading/model_config.h"
 
 #include <cstdint>
 
-#include "embedding/modules.h"
-#include "embedding/tokeniser_config.h"
+#include "embedding/loading/modules.h"
+#include "embedding/tokenizer/tokenizer_config.h"
 #include "expect.h"
 
 namespace bookstore::embedding {

@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "expect.h"
-#include "order_executor/snapshot_chunks.h"
+#include "order_executor/replication/snapshot_chunks.h"
 #include "raft/codec.h"
 #include "raft/describe.h"
 

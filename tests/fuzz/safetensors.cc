@@ -1,5 +1,5 @@
 // Whatever a file holds: it is refused, or its tensors are exactly the buffer, each once.
-#include "embedding/safetensors.h"
+#include "embedding/loading/safetensors.h"
 
 #include <algorithm>
 #include <cstdint>

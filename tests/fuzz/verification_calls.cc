@@ -4,7 +4,7 @@
 
 #include "base/clock.h"
 #include "base/random.h"
-#include "causality/ledger.h"
+#include "causality/order_registry.h"
 #include "expect.h"
 #include "message_builder.h"
 #include "rpc/client.h"

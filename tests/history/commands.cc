@@ -11,7 +11,7 @@
 #include "base/status.h"
 #include "json/json.h"
 #include "platform/certificates.h"
-#include "platform/layout.h"
+#include "platform/state/install_paths.h"
 #include "terminal/console.h"
 #include "tests/history/check.h"
 #include "tests/history/recorder.h"

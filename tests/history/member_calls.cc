@@ -1,6 +1,6 @@
 #include "tests/history/member_calls.h"
 
-#include "checkout/steps.h"
+#include "checkout/validation/step_messages.h"
 
 namespace bookstore::history {
 namespace {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "contracts/methods.h"
-#include "platform/endpoints.h"
+#include "platform/state/endpoints.h"
 #include "rpc/client.h"
 #include "tests/history/call.h"
 

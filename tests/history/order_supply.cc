@@ -1,7 +1,7 @@
 #include "tests/history/order_supply.h"
 
 #include "base/status.h"
-#include "checkout/steps.h"
+#include "checkout/validation/step_messages.h"
 #include "orders/lease.h"
 #include "orders/store.h"
 

@@ -4,9 +4,9 @@
 #include <string>
 
 #include "absl/status/statusor.h"
-#include "cli/shop.h"
+#include "cli/demo/shop_client.h"
 #include "contracts/methods.h"
-#include "platform/endpoints.h"
+#include "platform/state/endpoints.h"
 #include "postgres/pool.h"
 #include "rpc/client.h"
 

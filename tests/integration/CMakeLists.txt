@@ -1,7 +1,7 @@
 # Tests that start the real processes of build/<preset>/bin. They skip where those are not built
 # or no test database is given.
 add_library(integration_harness STATIC contract.cc test_platform.cc)
-target_include_directories(integration_harness PUBLIC "${CMAKE_SOURCE_DIR}/src"
+target_include_directories(integration_harness PUBLIC
   "${CMAKE_CURRENT_SOURCE_DIR}")
 target_link_libraries(integration_harness PUBLIC chaos cli http json postgres_test_database
   GTest::gtest)

@@ -5,7 +5,7 @@
 #include <regex>
 
 #include "base/file.h"
-#include "platform/ports.h"
+#include "platform/os/ports.h"
 #include "running_platform.h"
 
 namespace bookstore::integration {

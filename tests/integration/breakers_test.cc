@@ -4,7 +4,7 @@
 
 #include "absl/cleanup/cleanup.h"
 #include "cli/admin_client.h"
-#include "platform/executor_group.h"
+#include "platform/cluster_bootstrap.h"
 #include "running_platform.h"
 
 namespace bookstore::integration {

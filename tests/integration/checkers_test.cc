@@ -11,7 +11,7 @@
 #include <thread>
 
 #include "http/client.h"
-#include "platform/ports.h"
+#include "platform/os/ports.h"
 #include "running_platform.h"
 
 namespace bookstore::integration {

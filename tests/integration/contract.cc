@@ -4,7 +4,7 @@
 #include <regex>
 #include <set>
 
-#include "base/utf8.h"
+#include "base/text/utf8.h"
 
 namespace bookstore::integration {
 namespace {

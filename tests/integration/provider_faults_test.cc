@@ -1,5 +1,6 @@
 // The provider's misbehaviour through all real processes: an order with each scenario card of
-// src/payment/README.md, all at once, ends as that page says, and the books agree afterwards.
+// src/services/payment/README.md, all at once, ends as that page says, and the books agree
+// afterwards.
 #include <gtest/gtest.h>
 
 #include <map>
@@ -7,7 +8,7 @@
 #include <vector>
 
 #include "cli/admin_client.h"
-#include "cli/audit.h"
+#include "cli/audit/audit.h"
 #include "running_platform.h"
 
 namespace bookstore::integration {
@@ -18,7 +19,7 @@ struct Story {
   const char* end;
 };
 // Not here: 06 is silent for two minutes; 13 captures another amount, which the audit must call
-// wrong for ever. src/payment/faults_test.cc has both.
+// wrong for ever. src/services/payment/faults_test.cc has both.
 constexpr Story kStories[] = {{"4000009901000003", "completed"},
                               {"4000009902000002", "completed"},
                               {"4000009903000001", "completed"},

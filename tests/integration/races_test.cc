@@ -10,7 +10,7 @@
 #include <set>
 #include <thread>
 
-#include "cli/audit.h"
+#include "cli/audit/audit.h"
 #include "running_platform.h"
 #include "tests/chaos/group.h"
 #include "tests/chaos/patient_buyer.h"

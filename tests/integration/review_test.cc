@@ -8,7 +8,7 @@
 #include "contracts/methods.h"
 #include "orders/store.h"
 #include "payment/vault_sweeper.h"
-#include "platform/state_dir.h"
+#include "platform/state/state_dir.h"
 #include "running_platform.h"
 
 namespace bookstore::integration {

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "base/ids.h"
-#include "cli/causality_check.h"
-#include "cli/shop.h"
+#include "cli/audit/causality_check.h"
+#include "cli/demo/shop_client.h"
 #include "json/json.h"
 #include "test_platform.h"
 

@@ -9,13 +9,13 @@
 #include "absl/strings/str_cat.h"
 #include "base/file.h"
 #include "base/status.h"
-#include "catalogue/import.h"
+#include "catalogue/import/import.h"
 #include "http/client.h"
-#include "platform/breakable.h"
 #include "platform/certificates.h"
-#include "platform/executor_group.h"
-#include "platform/ports.h"
-#include "platform/signals.h"
+#include "platform/cluster_bootstrap.h"
+#include "platform/fault_injection/proxy_wiring.h"
+#include "platform/os/ports.h"
+#include "platform/supervisor/signals.h"
 
 namespace bookstore::integration {
 namespace {

@@ -4,7 +4,7 @@ add_library(checkout_model STATIC
   scopes.cc shop.cc shop_submission.cc submissions.cc)
 # The parts of the model call their moves by the same names.
 set_target_properties(checkout_model PROPERTIES UNITY_BUILD OFF)
-target_include_directories(checkout_model PUBLIC "${CMAKE_SOURCE_DIR}/src" "${CMAKE_SOURCE_DIR}")
+target_include_directories(checkout_model PUBLIC "${CMAKE_SOURCE_DIR}")
 target_link_libraries(checkout_model PUBLIC executor_client_core inventory_core
   order_executor_core orders_core payment)
 

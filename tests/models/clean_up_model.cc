@@ -4,7 +4,7 @@
 
 #include "base/bytes.h"
 #include "base/check.h"
-#include "checkout/clean_up_order.h"
+#include "checkout/cleanup/protocol.h"
 
 namespace bookstore::models {
 namespace {

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "causality/order_life.h"
+#include "causality/order_lifecycle.h"
 
 // The clean-up protocol (docs/adr/0023) around one order: two attempts that check it, checkers that
 // die, two orchestrators that clean up, a network that loses, repeats, reorders and delays for

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "order_executor/two_phase.h"
+#include "order_executor/coordinator/two_phase_commit.h"
 #include "tests/models/interner.h"
 
 namespace bookstore::models {

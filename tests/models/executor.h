@@ -11,8 +11,8 @@
 namespace bookstore::models {
 
 // The executor: the production machine under a replicated log, and for each leader the production
-// coordinator. By hand: what order_executor/node.cc does between them (append, apply, step, send),
-// elections, the projector, and a network that loses, delays and repeats.
+// coordinator. By hand: what order_executor/server/node.cc does between them (append, apply, step,
+// send), elections, the projector, and a network that loses, delays and repeats.
 class Executor {
  public:
   Executor(const Scope& scope, Words& words, const Participants& participants);

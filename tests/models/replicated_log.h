@@ -5,7 +5,7 @@
 #include <tuple>
 #include <vector>
 
-#include "order_executor/order_machine.h"
+#include "order_executor/state_machine/order_state_machine.h"
 #include "tests/models/interner.h"
 #include "tests/models/scope.h"
 

@@ -4,7 +4,7 @@
 #include <cstdint>
 
 #include "inventory/participant.h"
-#include "order_executor/two_phase.h"
+#include "order_executor/coordinator/two_phase_commit.h"
 #include "orders/state.h"
 #include "payment/participant.h"
 #include "tests/models/scope.h"

@@ -87,7 +87,7 @@ export async function accessible(page) {
 export const keptHere = (page) => page.evaluate(() => JSON.parse(localStorage.getItem('bookstore') ?? '{}'));
 
 // A Visa number that nobody had before: the fraud rules count cards. With a scenario of the sandbox
-// (src/payment/README.md) it is one of those cards.
+// (src/services/payment/README.md) it is one of those cards.
 export function newCard(scenario = '') {
   const digits = scenario ? `40000099${scenario}` : '424242';
   const body = digits + Array.from({ length: 15 - digits.length }, () => Math.floor(Math.random() * 10)).join('');

@@ -1,6 +1,6 @@
 # The group in a world of its own: production core and log on a fake clock, network and disk.
-set(sim_sources durable_model.cc environment.cc faults.cc judge.cc lives.cc machines.cc recovery.cc
-    runner.cc shop.cc shop_calls.cc shop_judge.cc shop_people.cc simulation.cc trace.cc turns.cc)
+set(sim_sources durable_model.cc environment.cc faults.cc invariant_checker.cc lives.cc machines.cc recovery.cc
+    runner.cc shop.cc shop_calls.cc shop_invariants.cc shop_people.cc simulation.cc trace.cc turns.cc)
 add_library(raft_sim STATIC ${sim_sources})
 target_include_directories(raft_sim PUBLIC "${CMAKE_SOURCE_DIR}")
 target_link_libraries(raft_sim PUBLIC order_executor_core order_executor_fakes raft)

@@ -4,8 +4,8 @@
 #include <optional>
 #include <vector>
 
-#include "order_executor/group_log.h"
-#include "raft/storage.h"
+#include "order_executor/storage/raft_storage.h"
+#include "raft/log/storage.h"
 
 namespace bookstore::sim {
 

@@ -92,7 +92,7 @@ void Simulation::partition() {
   }
 }
 
-// Who knows nothing yet gets no vote: it would use none (order_executor/membership.h).
+// Who knows nothing yet gets no vote: it would use none (order_executor/replication/membership.h).
 static bool has_entries(const raft::Core& core, raft::NodeId id) {
   if (core.tracker().config().voters.contains(id)) return true;
   const auto& progress = core.tracker().progress();

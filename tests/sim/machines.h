@@ -4,8 +4,8 @@
 #include <memory>
 #include <string>
 
-#include "order_executor/member.h"
-#include "order_executor/order_machine.h"
+#include "order_executor/replication/raft_driver.h"
+#include "order_executor/state_machine/order_state_machine.h"
 #include "tests/sim/environment.h"
 
 namespace bookstore::sim {

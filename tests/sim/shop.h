@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "order_executor/replica.h"
+#include "order_executor/replication/replica.h"
 #include "tests/fakes/order_executor/fake_participants.h"
 #include "tests/fakes/order_executor/simulated_disk.h"
 #include "tests/sim/simulation.h"
@@ -139,7 +139,7 @@ class Shop {
   void reply(const AskedPtr& asked, Answers answers);
   void end(const AskedPtr& asked, const absl::StatusOr<Answers>& answers);
 
-  // shop_judge.cc
+  // shop_invariants.cc
   void judge(Node& node);
   void judge_agreement(const Node& node);
   void judge_new_leader(Node& node, const std::vector<order_executor::Transition>& unretired);

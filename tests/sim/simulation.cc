@@ -5,7 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/check.h"
-#include "order_executor/letter.h"
+#include "order_executor/transport/peer_message.h"
 #include "raft/describe.h"
 
 namespace bookstore::sim {

@@ -9,7 +9,7 @@
 
 #include "tests/fakes/order_executor/simulated_disk.h"
 #include "tests/sim/environment.h"
-#include "tests/sim/judge.h"
+#include "tests/sim/invariant_checker.h"
 #include "tests/sim/machines.h"
 #include "tests/sim/trace.h"
 

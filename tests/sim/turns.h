@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "order_executor/entry.h"
+#include "order_executor/state_machine/commands.h"
 
 namespace bookstore::sim {
 

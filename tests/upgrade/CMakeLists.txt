@@ -1,6 +1,6 @@
 # The order executor once more, as a later version would be: its sources over a copy of format.h whose
 # format is one higher. The product's binaries know nothing of it; rolling_upgrade.py runs both.
-set(original "${CMAKE_SOURCE_DIR}/src/order_executor/format.h")
+set(original "${CMAKE_SOURCE_DIR}/src/services/order_executor/state_machine/format_version.h")
 set(ahead "${CMAKE_CURRENT_BINARY_DIR}/ahead")
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${original}")
 file(READ "${original}" text)
@@ -9,7 +9,7 @@ if(NOT text MATCHES "uint32_t kFormat = ([0-9]+);")
 endif()
 math(EXPR next "${CMAKE_MATCH_1} + 1")
 string(REPLACE "uint32_t kFormat = ${CMAKE_MATCH_1};" "uint32_t kFormat = ${next};" text "${text}")
-file(GENERATE OUTPUT "${ahead}/order_executor/format.h" CONTENT "${text}")
+file(GENERATE OUTPUT "${ahead}/order_executor/state_machine/format_version.h" CONTENT "${text}")
 
 set(sources "${CMAKE_SOURCE_DIR}/apps/order_executor_main.cc")
 foreach(library IN ITEMS order_executor_core order_executor_disk order_executor_node order_executor)
@@ -19,7 +19,7 @@ foreach(library IN ITEMS order_executor_core order_executor_disk order_executor_
   list(APPEND sources ${files})
 endforeach()
 add_executable(order_executor_ahead EXCLUDE_FROM_ALL ${sources})
-target_include_directories(order_executor_ahead PRIVATE "${ahead}" "${CMAKE_SOURCE_DIR}/src")
+target_include_directories(order_executor_ahead PRIVATE "${ahead}")
 target_link_libraries(order_executor_ahead PRIVATE causality contracts forced_breakers orders postgres process raft rpc)
 if(BOOKSTORE_UNITY)
   set_target_properties(order_executor_ahead PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 24)

@@ -6,7 +6,7 @@ import { useHeard } from './feed';
 import { count, duration, plural, time } from './format';
 import { Story } from './overview';
 import { Choice, Sign } from './parts';
-import { Axis, Hatching, type Span } from './picture';
+import { Axis, Hatching, type Span } from './time_chart';
 import { Rows } from './rows';
 import type { Cluster } from './state';
 

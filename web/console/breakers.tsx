@@ -4,7 +4,7 @@ import { answerTo, ask, said } from './api';
 import { useHeard } from './feed';
 import { count, duration, plural, time } from './format';
 import { Sign } from './parts';
-import { Axis, Hatching, Lane, type Span } from './picture';
+import { Axis, Hatching, Lane, type Span } from './time_chart';
 import { nameOf, type Cluster, type Stretch } from './state';
 
 interface Change { at: string; state: 'closed' | 'open'; calls: number; failures: number; slow: number; last_error: string }

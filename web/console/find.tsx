@@ -1,7 +1,7 @@
 // Which order does somebody ask about, who names themselves or reads out its number?
 import { useState, type FormEvent } from 'react';
 import { money } from '../shared/money';
-import { Link, go } from '../shared/place';
+import { Link, go } from '../shared/router';
 import { ask, said } from './api';
 import type { Listed } from './consequences';
 import { date } from './format';

@@ -1,13 +1,13 @@
 // The operators' console: one page that follows the address, for those who are signed in.
 import { useEffect, useRef, useState, type ReactNode } from 'react';
 import { createRoot } from 'react-dom/client';
-import { AtPlace, Link, useAddress } from '../shared/place';
+import { AtPlace, Link, useAddress } from '../shared/router';
 import { Refused, isSignedIn, onSignedOut, signOut } from './api';
 import { Break, askPlay } from './break';
 import { Breakers } from './breakers';
 import { Catalogue } from './catalogue';
 import { useHeard } from './feed';
-import { judge } from './judge';
+import { judge } from './health_summary';
 import { OrderPage } from './order';
 import { Orders } from './orders';
 import { Overview } from './overview';

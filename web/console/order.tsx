@@ -1,6 +1,6 @@
 // What happened to this order, host by host?
 import { useEffect, useMemo, useState } from 'react';
-import { Link } from '../shared/place';
+import { Link } from '../shared/router';
 import { ask, said } from './api';
 import { Bought } from './bought';
 import { layout, type Event, type Layout, type Placed } from './causality';

@@ -1,7 +1,7 @@
 // Which orders need a person, and what will each button do?
 import { useEffect, useState } from 'react';
 import { money } from '../shared/money';
-import { Link } from '../shared/place';
+import { Link } from '../shared/router';
 import { ask, said } from './api';
 import { doubt, doubts, known, trouble, type Listed, type Order } from './consequences';
 import { Decide } from './decision';

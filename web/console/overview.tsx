@@ -1,13 +1,13 @@
 // Are orders safe? Must I get up? What happened?
 import { useRef, useState, type PointerEvent } from 'react';
-import { Link } from '../shared/place';
+import { Link } from '../shared/router';
 import { useHeard, type Heard } from './feed';
 import { duration, plural, time } from './format';
-import { judge } from './judge';
+import { judge } from './health_summary';
 import { Leaders } from './leaders';
-import { tell } from './news';
+import { tell } from './updates';
 import { Say, Sign } from './parts';
-import { Axis, Hatching, type Span } from './picture';
+import { Axis, Hatching, type Span } from './time_chart';
 import { Rows } from './rows';
 import { KEPT_MS, type News, type State } from './state';
 

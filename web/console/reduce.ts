@@ -1,5 +1,5 @@
 // Applies one message of GET /admin/v1/events to the console's state. Pure: (state, message) → state.
-import { newsOf } from './news';
+import { newsOf } from './updates';
 import { KEPT_MS, leaderOf, nameOf, type Cluster, type Kind, type Member, type Message, type State } from './state';
 
 const NEWS_MAX = 50;

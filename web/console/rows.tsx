@@ -2,9 +2,9 @@
 import type { ReactNode } from 'react';
 import { absence } from './absence';
 import { count, duration } from './format';
-import { LATE } from './judge';
+import { LATE } from './health_summary';
 import { Sign } from './parts';
-import { Curve, Lane, ceiling, type Line, type Span } from './picture';
+import { Curve, Lane, ceiling, type Line, type Span } from './time_chart';
 import { isGone, nameOf, type Member, type Seen, type Service, type State } from './state';
 
 interface RowProps { kind?: string; who: ReactNode; scale?: string[]; facts?: ReactNode; children: ReactNode }

@@ -1,5 +1,5 @@
 // Formats amounts of money. The number of decimals comes from the server's ISO 4217 table
-// (src/base/currency.cc). Intl's own number is a display convention that differs from ISO 4217 for HUF,
+// (src/lib/base/currency.cc). Intl's own number is a display convention that differs from ISO 4217 for HUF,
 // RSD, IQD and others, and between browsers.
 import DECIMALS from 'tables/currencies.json';
 import { LOCALE } from './locale';

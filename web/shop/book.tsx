@@ -3,9 +3,9 @@ import { useEffect, useState, type CSSProperties, type ReactNode } from 'react';
 import { Problem, readBook, seenBook, type Book, type Suggestion } from './api';
 import { askAsCustomer } from './customer';
 import { cover } from './covers';
-import { cart, useKept } from './kept';
+import { cart, useKept } from './storage';
 import { BookItem, Cover, Shelf, Stock, Title, languageName, money, why } from './parts';
-import { Link, useTitle } from '../shared/place';
+import { Link, useTitle } from '../shared/router';
 
 const RETRY_MS = 3000;
 

@@ -2,7 +2,7 @@
 // nobody has decided, always under the cart's key, so that it buys once however often it is sent.
 import { ANSWER_MS, Problem, ask, type Order } from './api';
 import { askAsCustomer } from './customer';
-import { cameToNothing, kept, placed, press, settle, type Press, type Refusal } from './kept';
+import { cameToNothing, kept, placed, press, settle, type Press, type Refusal } from './storage';
 
 const WAIT_MAX_MS = 10_000;
 const LEASE_MS = ANSWER_MS + WAIT_MAX_MS + 5000;  // from one request to the next

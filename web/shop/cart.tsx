@@ -1,9 +1,9 @@
 // The cart. A line that is taken out leaves a way back.
 import { useEffect, useRef, useState } from 'react';
 import { total, useLines } from './lines';
-import { cart, type Item, type Line as CartLine } from './kept';
+import { cart, type Item, type Line as CartLine } from './storage';
 import { Cover, Title, bookUrl, money, sum } from './parts';
-import { Link, useTitle } from '../shared/place';
+import { Link, useTitle } from '../shared/router';
 
 const change = (id: string, quantity: number) => cart.set(cart.items().map((item) => (item.book_id === id ? { ...item, quantity } : item)));
 

@@ -1,6 +1,6 @@
 // API requests that are authenticated with the customer token stored in this browser.
 import { Problem, ask, type Answer, type Question } from './api';
-import { kept } from './kept';
+import { kept } from './storage';
 
 // Sends the request with the stored token, if any. If the server rejects the token, deletes it and
 // repeats the request anonymously.

@@ -1,8 +1,8 @@
 // What narrows a search, and how many books that leaves.
 import { useEffect, useRef, useState } from 'react';
 import type { BookPage } from './api';
-import { Link } from '../shared/place';
-import { FILTERS, address, asked, filtersOf, type Asking } from './question';
+import { Link } from '../shared/router';
+import { FILTERS, address, asked, filtersOf, type Asking } from './search_query';
 
 function Filter({ name, page, question, currency }: Asking & { name: string; page: BookPage }) {
   const pressed = useRef<string>();  // a link that moves to the first ones keeps the focus

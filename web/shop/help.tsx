@@ -1,7 +1,7 @@
 // What a shopper may want to know before paying. Each sentence is a promise that the platform keeps.
 import { useState } from 'react';
-import { forget, kept } from './kept';
-import { Link, useTitle } from '../shared/place';
+import { forget, kept } from './storage';
+import { Link, useTitle } from '../shared/router';
 
 // For a computer that others use too. It leaves a way back, as long as the page is open.
 function Forget() {

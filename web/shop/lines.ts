@@ -1,7 +1,7 @@
 // The cart as it can be bought now: today's prices, and no more copies than there are.
 import { useEffect, useState } from 'react';
 import { Problem, readBook, seenBook, type Book, type Money } from './api';
-import { cart, useKept, type Item, type Line } from './kept';
+import { cart, useKept, type Item, type Line } from './storage';
 import { money } from './parts';
 
 export const total = (lines: Line[]): Money[] => lines.flatMap(({ book, quantity }) => (

@@ -5,8 +5,8 @@ import { createRoot } from 'react-dom/client';
 import { BookPage } from './book';
 import { CartPage } from './cart';
 import { Help } from './help';
-import { useKept } from './kept';
-import { AtPlace, Link, go, useAddress, type Place } from '../shared/place';
+import { useKept } from './storage';
+import { AtPlace, Link, go, useAddress, type Place } from '../shared/router';
 import { Search } from './search';
 import { Unseen } from './unseen';
 

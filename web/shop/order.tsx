@@ -4,10 +4,10 @@ import { Problem, readBook, type Order, type Status } from './api';
 import { askAsCustomer } from './customer';
 import { brandName } from './card';
 import { over, useOrder } from './follow';
-import { cameToNothing, cart, orderedAgain, settle, useKept } from './kept';
+import { cameToNothing, cart, orderedAgain, settle, useKept } from './storage';
 import { LOCALE } from '../shared/locale';
 import { Covers, money } from './parts';
-import { Link, go, useTitle } from '../shared/place';
+import { Link, go, useTitle } from '../shared/router';
 
 const STEPS: [Status, string][] = [['accepted', 'Ordered'], ['executing', 'Set aside and paid'], ['completed', 'Ready to go out']];
 const time = (text: string) => new Date(text).toLocaleTimeString(LOCALE, { hour: 'numeric', minute: '2-digit' });

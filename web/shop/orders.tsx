@@ -2,10 +2,10 @@
 import { useEffect, useState } from 'react';
 import { Problem, ask, readBook, type Order, type Status } from './api';
 import { askAsCustomer } from './customer';
-import { kept, useKept } from './kept';
+import { kept, useKept } from './storage';
 import { LOCALE } from '../shared/locale';
 import { Covers, money } from './parts';
-import { Link, useTitle } from '../shared/place';
+import { Link, useTitle } from '../shared/router';
 
 const PAGE = 10;
 

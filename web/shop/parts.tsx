@@ -4,7 +4,7 @@ import { seenBook, type Because, type Book, type Picture } from './api';
 import { cover, type Shape } from './covers';
 import { LOCALE } from '../shared/locale';
 import { money, type Money } from '../shared/money';
-import { Link, take } from '../shared/place';
+import { Link, take } from '../shared/router';
 
 // ---- Covers ------------------------------------------------------------------------------------------
 

@@ -3,9 +3,9 @@ import { useEffect, useLayoutEffect, useRef, useState, type RefObject } from 're
 import type { FieldError } from './api';
 import { buy, isSending, newLease } from './buying';
 import type { Form } from './form';
-import { cart, kept, press, useKept, type Press, type Refusal } from './kept';
+import { cart, kept, press, useKept, type Press, type Refusal } from './storage';
 import type { useLines } from './lines';
-import { go } from '../shared/place';
+import { go } from '../shared/router';
 import { fieldsNotice, notice, type Notice } from './problems';
 import { fieldOf, foundHere, request, sentences, whereTo, withCard } from './request';
 

@@ -3,7 +3,7 @@ import { addressForm, countryName } from './address';
 import type { FieldError } from './api';
 import { brandOf, digitsOf, monthAndYear, plainlyWrong } from './card';
 import type { Values } from './form';
-import type { Line } from './kept';
+import type { Line } from './storage';
 import { total } from './lines';
 import { sentence } from './problems';
 

@@ -3,12 +3,12 @@ import { useEffect, useId, useRef, useState } from 'react';
 import { readBooks, type BookPage, type Suggestion } from './api';
 import { askAsCustomer } from './customer';
 import { Chosen, Filters } from './filters';
-import { howMany, useBooks } from './found';
-import { useKept } from './kept';
-import { Nothing } from './nothing';
+import { howMany, useBooks } from './search_results';
+import { useKept } from './storage';
+import { Nothing } from './empty_results';
 import { BookItem, Shelf, why } from './parts';
-import { go, usePlace, useTitle } from '../shared/place';
-import { address, asked, type Asking } from './question';
+import { go, usePlace, useTitle } from '../shared/router';
+import { address, asked, type Asking } from './search_query';
 
 const TYPING_MS = 50;  // between two keys that are pressed as one
 

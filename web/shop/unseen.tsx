@@ -2,8 +2,8 @@
 // for books that never come.
 import { useEffect } from 'react';
 import { awaitEnd, isSending, lookBack } from './buying';
-import { seen, useKept } from './kept';
-import { Link, type Place } from '../shared/place';
+import { seen, useKept } from './storage';
+import { Link, type Place } from '../shared/router';
 
 const CHECKOUT = '/cart/checkout';
 

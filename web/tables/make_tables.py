@@ -7,8 +7,8 @@ import re
 import sys
 
 WEB = pathlib.Path(__file__).resolve().parent.parent
-RULES = WEB.parent / "src" / "transaction_verification"
-CURRENCIES = WEB.parent / "src" / "base" / "currency.cc"
+RULES = WEB.parent / "src" / "services" / "transaction_verification"
+CURRENCIES = WEB.parent / "src" / "lib" / "base" / "currency.cc"
 SHORT_LIST = 10
 USUAL = "line1 / postal_code city"
 

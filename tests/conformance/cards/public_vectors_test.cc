@@ -1,6 +1,6 @@
 // What others publish about cards and postal codes, judged by our rules. Where we differ the README
-// of src/transaction_verification says why, in a table that this test reads: every difference is in
-// it, every row is a difference.
+// of src/services/transaction_verification says why, in a table that this test reads: every
+// difference is in it, every row is a difference.
 #include "tests/conformance/cards/public_vectors.h"
 
 #include <gtest/gtest.h>
@@ -111,7 +111,7 @@ std::vector<std::string> cells(const std::string& row) {
 }
 
 std::set<Deviation> written_down() {
-  std::ifstream readme(BOOKSTORE_SOURCE_DIR "/src/transaction_verification/README.md");
+  std::ifstream readme(BOOKSTORE_SOURCE_DIR "/src/services/transaction_verification/README.md");
   std::set<Deviation> deviations;
   bool inside = false;
   for (std::string line; std::getline(readme, line);) {

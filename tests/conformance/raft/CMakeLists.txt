@@ -1,4 +1,4 @@
-# Replays etcd-raft's data-driven scripts against src/raft: a test, and a program of its own for
+# Replays etcd-raft's data-driven scripts against src/lib/raft: a test, and a program of its own for
 # `./bookstore conformance raft`.
 add_library(raft_conformance STATIC comparison.cc confchange_suite.cc group.cc
             interaction_suite.cc quorum_suite.cc report.cc

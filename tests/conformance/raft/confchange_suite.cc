@@ -1,4 +1,4 @@
-#include "raft/changer.h"
+#include "raft/membership/changer.h"
 #include "tests/conformance/raft/comparison.h"
 #include "tests/conformance/raft/suite.h"
 

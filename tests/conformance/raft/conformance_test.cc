@@ -1,5 +1,5 @@
-// etcd-raft's own scripts judge src/raft. They lie beside the project and are no part of it: where
-// they are absent there is nothing to run.
+// etcd-raft's own scripts judge src/lib/raft. They lie beside the project and are no part of it:
+// where they are absent there is nothing to run.
 #include <sstream>
 
 #include "gtest/gtest.h"

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "raft/memory_storage.h"
+#include "raft/log/memory_storage.h"
 #include "raft/node.h"
 
 namespace bookstore::raft_conformance {

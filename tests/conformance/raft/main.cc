@@ -1,4 +1,4 @@
-// ./bookstore conformance raft: replays etcd-raft's scripts against src/raft.
+// ./bookstore conformance raft: replays etcd-raft's scripts against src/lib/raft.
 #include <cstring>
 #include <iostream>
 
@@ -10,7 +10,7 @@ namespace {
 constexpr const char* kUsage =
     R"(usage: ./bookstore conformance raft [--data FOLDER] [--json] [FILE…]
 
-Replays the data-driven scripts of etcd-io/raft against src/raft and compares what they say about
+Replays the data-driven scripts of etcd-io/raft against src/lib/raft and compares what they say about
 messages, entries, hard and soft state, roles, logs and progress. Lines that the Go library logs
 are its own wording and are left out.
 

@@ -1,7 +1,7 @@
 #include <algorithm>
 #include <map>
 
-#include "raft/joint.h"
+#include "raft/quorum/joint.h"
 #include "tests/conformance/raft/comparison.h"
 #include "tests/conformance/raft/suite.h"
 

@@ -9,7 +9,7 @@
 namespace bookstore::checkout {
 namespace {
 
-// The service itself passes the same in src/payment/service_test.cc, on a real PostgreSQL.
+// The service itself passes the same in src/services/payment/service_test.cc, on a real PostgreSQL.
 TEST(FakeServices, KeepThePromisesOfTokenise) {
   const base::SystemClock clock;
   base::SystemRandom random;

@@ -5,7 +5,7 @@
 #include <random>
 #include <vector>
 
-#include "embedding/kernels.h"
+#include "embedding/kernels/kernels.h"
 
 // For tests: what a kernel should compute.
 namespace bookstore::embedding {

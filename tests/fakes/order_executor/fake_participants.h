@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "order_executor/participants.h"
+#include "order_executor/coordinator/participants.h"
 #include "tests/fakes/inventory/in_memory_inventory.h"
 #include "tests/fakes/payment/in_memory_payments.h"
 #include "tests/fakes/payment/in_memory_provider.h"

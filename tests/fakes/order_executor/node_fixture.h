@@ -10,8 +10,8 @@
 #include <string>
 
 #include "absl/strings/str_cat.h"
-#include "order_executor/node.h"
-#include "order_executor/snapshot_store.h"
+#include "order_executor/server/node.h"
+#include "order_executor/storage/snapshot_store.h"
 #include "raft/codec.h"
 #include "tests/fakes/order_executor/simulated_disk.h"
 

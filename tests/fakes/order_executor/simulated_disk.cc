@@ -5,7 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "base/check.h"
 #include "base/status.h"
-#include "order_executor/wal_format.h"
+#include "order_executor/storage/wal_format.h"
 
 namespace bookstore::order_executor {
 class SimulatedFile final : public DiskFile {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "base/random.h"
-#include "order_executor/disk.h"
+#include "order_executor/storage/disk.h"
 
 namespace bookstore::order_executor {
 

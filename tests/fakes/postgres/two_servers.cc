@@ -11,8 +11,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/status.h"
-#include "platform/ports.h"
-#include "platform/postgres_versions.h"
+#include "platform/os/ports.h"
+#include "platform/postgres/postgres_versions.h"
 
 namespace bookstore::postgres {
 namespace {

@@ -10,7 +10,7 @@
 #include "absl/status/status.h"
 #include "base/clock.h"
 #include "base/random.h"
-#include "platform/child.h"
+#include "platform/supervisor/subprocess.h"
 #include "postgres/connection.h"
 
 namespace bookstore::postgres {

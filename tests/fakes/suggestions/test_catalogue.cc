@@ -4,7 +4,7 @@
 
 #include "base/check.h"
 #include "base/status.h"
-#include "suggestions/store.h"
+#include "suggestions/vectors/store.h"
 
 namespace bookstore::suggestions {
 

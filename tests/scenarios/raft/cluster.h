@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "raft/memory_storage.h"
+#include "raft/log/memory_storage.h"
 #include "raft/node.h"
 
 namespace bookstore::raft_scenarios {

@@ -36,8 +36,9 @@ foreach(library IN ITEMS raft order_executor_core inventory_core payment_core or
 endforeach()
 add_executable(raft_sim_mutants EXCLUDE_FROM_ALL "${copies}/cases.cc" main.cc ${sources})
 # The copies' headers come first.
-target_include_directories(raft_sim_mutants PRIVATE "${copies}/src" "${CMAKE_SOURCE_DIR}"
-  "${CMAKE_SOURCE_DIR}/src")
+list(TRANSFORM BOOKSTORE_SOURCE_GROUPS PREPEND "${copies}/src/" OUTPUT_VARIABLE copied_roots)
+target_include_directories(raft_sim_mutants PRIVATE ${copied_roots} "${CMAKE_SOURCE_DIR}"
+  ${BOOKSTORE_INCLUDE_ROOTS})
 target_link_libraries(raft_sim_mutants PRIVATE base causality orders_core participant_core
   transaction_verification_core)
 set_target_properties(raft_sim_mutants PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin")

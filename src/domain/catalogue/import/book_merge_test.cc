@@ -1,0 +1,37 @@
+#include "catalogue/import/book_merge.h"
+
+#include <gtest/gtest.h>
+
+namespace bookstore::catalogue {
+namespace {
+
+Book atlas() {
+  return {"b-1", "9780306406157", "The Atlas", {"Mara Lind"}, 1999,
+          "en",  {"maps"},        "Old maps.", {"EUR", 945}};
+}
+
+TEST(KnownBook, AnEmptyCellIsNoNews) {
+  BookRow row{.book = {.id = "9780306406157", .language = "und"}, .stock = 3};
+  complete(row, atlas());
+  EXPECT_EQ(row.book, atlas());
+  EXPECT_EQ(describe_changes(atlas(), row.book), "");
+}
+
+TEST(KnownBook, WhatTheRowSaysCounts) {
+  BookRow row{
+      .book = {
+          .id = "b-1", .authors = {"Ivo Brandt"}, .language = "und", .price = {"EUR", 94'500}}};
+  complete(row, atlas());
+  EXPECT_EQ(row.book.title, "The Atlas");
+  EXPECT_EQ(describe_changes(atlas(), row.book),
+            "price EUR 9.45 → EUR 945.00, authors Mara Lind → Ivo Brandt");
+}
+
+TEST(KnownBook, ANewOneNeedsATitleAndAPrice) {
+  EXPECT_EQ(lacking({}), "title, price");
+  EXPECT_EQ(lacking({.book = atlas()}), "");
+  EXPECT_EQ(lacking({.book = {.title = "A"}}), "price");
+}
+
+}  // namespace
+}  // namespace bookstore::catalogue

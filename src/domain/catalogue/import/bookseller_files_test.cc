@@ -1,0 +1,115 @@
+// What booksellers' programs write, from bytes to books, without a database.
+#include <gtest/gtest.h>
+#include <rapidcheck/gtest.h>
+
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "base/text/utf8.h"
+#include "catalogue/import/book_csv.h"
+#include "catalogue/import/csv.h"
+#include "catalogue/import/text_encoding.h"
+
+namespace bookstore::catalogue {
+namespace {
+
+using catalogue::Book;
+using catalogue::BookRow;
+using catalogue::BookTable;
+using Fields = std::vector<std::string>;
+
+std::vector<BookRow> read(const std::string& bytes) {
+  const DecodedText decoded = decode_text(bytes);
+  CsvReader reader(decoded.text, find_delimiter(decoded.text));
+  CsvRecord record;
+  RC_ASSERT(reader.next(record));
+  const auto table = BookTable::read_header(record.fields);
+  RC_ASSERT(std::holds_alternative<BookTable>(table));
+  std::vector<BookRow> rows;
+  while (reader.next(record)) {
+    RC_ASSERT(record.error.empty());
+    auto row = std::get<BookTable>(table).read(record.fields);
+    if (const auto* bad = std::get_if<catalogue::BadRow>(&row)) RC_FAIL(bad->column + bad->reason);
+    rows.push_back(std::get<BookRow>(std::move(row)));
+  }
+  return rows;
+}
+
+enum class Encoding { kUtf8, kUtf8Marked, kLittle, kLittleMarked, kBig, kBigMarked, kWindows1252 };
+
+// Of the letters below alone: each is one unit of UTF-16 and one byte of Windows-1252.
+std::string encode(const std::string& utf8, Encoding encoding) {
+  if (encoding == Encoding::kUtf8) return utf8;
+  if (encoding == Encoding::kUtf8Marked) return "\xEF\xBB\xBF" + utf8;
+  std::string bytes;
+  const bool big = encoding == Encoding::kBig || encoding == Encoding::kBigMarked;
+  const auto unit = [&](unsigned code) {
+    if (encoding == Encoding::kWindows1252) return bytes.push_back(static_cast<char>(code));
+    const char high = static_cast<char>(code >> 8), low = static_cast<char>(code & 0xFF);
+    bytes += big ? std::string{high, low} : std::string{low, high};
+  };
+  if (encoding == Encoding::kLittleMarked || encoding == Encoding::kBigMarked) unit(0xFEFF);
+  for (const char32_t code : base::utf8::decode(utf8)) unit(code);
+  return bytes;
+}
+
+std::string in_quotes(const std::string& field) {
+  std::string text = "\"";
+  for (const char c : field) text += c == '"' ? "\"\"" : std::string(1, c);
+  return text + "\"";
+}
+
+std::string words() {
+  static const std::vector<std::string> kWords = {"Café", "Müller", "été",   "a, b", "c; d",
+                                                  "12\"", "tab",    "naïve", "x",    "señor"};
+  std::string text = "Über";
+  for (const std::string& word : *rc::gen::container<Fields>(rc::gen::elementOf(kWords)))
+    if (text.size() < 300) text += " " + word;
+  return text;
+}
+
+RC_GTEST_PROP(BooksellerFiles, EveryDelimiterEncodingAndLineEndGivesTheSameBooks, ()) {
+  std::vector<Fields> table = {
+      {"id", "title", "authors", "description", "price", "currency", "qty"}};
+  const int books = *rc::gen::inRange(1, 6);
+  for (int i = 0; i < books; ++i)
+    table.push_back({"b" + std::to_string(i), words(), "Émile Zola;José Rizal",
+                     words() + "\n\n" + words(), "12,50", "EUR", std::to_string(i)});
+  // The columns in any order.
+  std::vector<size_t> order = {0, 1, 2, 3, 4, 5, 6};
+  const auto shuffles = *rc::gen::container<std::vector<size_t>>(7, rc::gen::inRange<size_t>(0, 7));
+  for (size_t i = 0; i < order.size(); ++i) std::swap(order[i], order[shuffles[i]]);
+
+  const auto write = [&](char delimiter, const std::string& line_end, bool ordered) {
+    std::string text;
+    for (const Fields& fields : table) {
+      for (size_t i = 0; i < fields.size(); ++i) {
+        std::string field = fields[ordered ? i : order[i]];
+        for (size_t at = 0; (at = field.find('\n', at)) != std::string::npos; at += line_end.size())
+          field.replace(at, 1, line_end);
+        text += (i > 0 ? std::string(1, delimiter) : "") + in_quotes(field);
+      }
+      text += line_end;
+    }
+    return text;
+  };
+  const std::vector<BookRow> expected = read(write(',', "\n", true));
+  RC_ASSERT(expected.size() == static_cast<size_t>(books));
+  for (const char delimiter : {',', ';', '\t'}) {
+    for (const char* line_end : {"\n", "\r\n", "\r"}) {
+      for (int encoding = 0; encoding <= static_cast<int>(Encoding::kWindows1252); ++encoding) {
+        const auto rows =
+            read(encode(write(delimiter, line_end, false), static_cast<Encoding>(encoding)));
+        RC_ASSERT(rows.size() == expected.size());
+        for (size_t i = 0; i < rows.size(); ++i) {
+          RC_ASSERT(rows[i].book == expected[i].book);
+          RC_ASSERT(rows[i].stock == expected[i].stock);
+        }
+      }
+    }
+  }
+}
+
+}  // namespace
+}  // namespace bookstore::catalogue

@@ -1,0 +1,363 @@
+#include "catalogue/import/import.h"
+
+#include <algorithm>
+#include <set>
+
+#include "base/status.h"
+#include "catalogue/import/book_merge.h"
+#include "catalogue/import/csv.h"
+#include "postgres/transaction.h"
+
+namespace bookstore::catalogue {
+namespace {
+
+// Large enough to be quick, small enough that a checkout that waits for a stock row waits little.
+constexpr size_t kBatchRows = 100;
+constexpr base::DurationMs kBatchMs = 30'000;
+constexpr base::DurationMs kSalesMs = 120'000;
+
+constexpr postgres::Statement kSoldBefore{
+    "SELECT book_id, sold FROM inventory.sold_before(to_timestamp($1::bigint / 1000.0))"};
+// The same address again is asked again where it gave no picture.
+constexpr postgres::Statement kNameCovers{
+    "INSERT INTO catalogue.cover AS c (book_id, url) "
+    "SELECT * FROM unnest($1::text[], $2::text[]) "
+    "ON CONFLICT (book_id) DO UPDATE SET url = excluded.url, next_try_at = now(), tries = 0 "
+    "WHERE c.url <> excluded.url OR (c.name IS NULL AND c.next_try_at IS NULL) "
+    "RETURNING book_id"};
+
+constexpr postgres::Statement kImportStock{
+    "SELECT book_id, free_before, free_after FROM inventory.import_stock("
+    " $1::text[], $2::bigint[], $3::bigint[], to_timestamp($4::bigint / 1000.0), $5::boolean)"};
+constexpr int64_t kNobodyCounted = -1;
+constexpr postgres::Statement kCountedSince{
+    "SELECT book_id FROM inventory.stock JOIN unnest($1::text[], $2::bigint[]) AS listed_now "
+    "(book_id, number) USING (book_id) "
+    "WHERE number >= 0 AND number <> listed AND counted_at > to_timestamp($3::bigint / 1000.0)"};
+
+// What was sold since the last table stays sold: a number that has not changed is no new count.
+constexpr postgres::Statement kAsBefore{
+    "SELECT count(*) AS books FROM inventory.stock JOIN unnest($1::text[], $2::bigint[]) "
+    "AS listed_now (book_id, number) USING (book_id) "
+    "WHERE number >= 0 AND number = listed AND free <> number"};
+
+// Orders keep the titles and prices of what they bought, and stock its rows: a book may come back.
+constexpr postgres::Statement kRemoveOthers{
+    "WITH gone AS (DELETE FROM catalogue.book b WHERE NOT EXISTS "
+    " (SELECT FROM unnest($1::text[]) AS kept (id) WHERE kept.id = b.book_id) RETURNING book_id), "
+    "pictures AS (DELETE FROM catalogue.cover WHERE book_id IN (SELECT book_id FROM gone)) "
+    "SELECT count(*) AS removed, pg_notify('catalogue_changed', '') FROM gone"};
+
+constexpr postgres::Statement kRemoveOne{
+    "WITH gone AS (DELETE FROM catalogue.book WHERE book_id = $1 RETURNING book_id), "
+    "picture AS (DELETE FROM catalogue.cover WHERE book_id IN (SELECT book_id FROM gone)) "
+    "SELECT count(*) AS removed, pg_notify('catalogue_changed', '') FROM gone"};
+
+// How the work of a check ends: the database takes all of it back.
+constexpr char kOnlyAsked[] = "only asked";
+
+// One transaction, which a check takes back.
+absl::Status in_check(const ImportRule& rule, postgres::Pool& pool, base::Deadline deadline,
+                      const std::function<absl::Status(postgres::Transaction&)>& work) {
+  const absl::Status status = postgres::in_transaction(
+      pool, deadline, [&](postgres::Transaction& transaction) -> absl::Status {
+        BOOKSTORE_RETURN_IF_ERROR(work(transaction));
+        return rule.check ? absl::CancelledError(kOnlyAsked) : absl::OkStatus();
+      });
+  return rule.check && status.message() == kOnlyAsked ? absl::OkStatus() : status;
+}
+
+class Importer {
+ public:
+  Importer(const catalogue::BookTable& table, const ImportRule& rule, postgres::Pool& pool,
+           const base::Clock& clock)
+      : table_(table), rule_(rule), pool_(pool), clock_(clock) {
+    report_.ignored = table.ignored();
+  }
+
+  absl::Status read_sales() {
+    if (!rule_.counted_at_ms) return absl::OkStatus();
+    BOOKSTORE_ASSIGN_OR_RETURN(
+        const auto rows,
+        pool_.query(kSoldBefore, {*rule_.counted_at_ms}, base::Deadline::after(clock_, kSalesMs)));
+    for (const postgres::Row row : rows) sold_before_[row.text("book_id")] = row.int64("sold");
+    return absl::OkStatus();
+  }
+
+  absl::Status add(const CsvRecord& record) {
+    if (!record.error.empty()) {
+      reject(record.line, record.error);
+      return absl::OkStatus();
+    }
+    if (catalogue::blank(record.fields)) return absl::OkStatus();
+    auto read = table_.read(record.fields);
+    if (const auto* bad = std::get_if<catalogue::BadRow>(&read)) {
+      reject(record.line, bad->column.empty() ? bad->reason : bad->column + ": " + bad->reason,
+             table_.name_of(record.fields));
+      return absl::OkStatus();
+    }
+    auto& row = std::get<catalogue::BookRow>(read);
+    const auto [first, is_new] = lines_.try_emplace(row.book.id, record.line);
+    if (!is_new) {
+      reject(record.line, "id: the same as in line " + std::to_string(first->second),
+             table_.name_of(record.fields));
+      return absl::OkStatus();
+    }
+    batch_.push_back(std::move(row));
+    return batch_.size() < kBatchRows ? absl::OkStatus() : flush();
+  }
+
+  absl::Status flush() {
+    if (batch_.empty()) return absl::OkStatus();
+    BOOKSTORE_ASSIGN_OR_RETURN(
+        ImportedBooks done,
+        import_books(batch_, rule_, pool_, base::Deadline::after(clock_, kBatchMs), sold_before_));
+    report_.inserted += done.books.inserted;
+    report_.changed += done.books.changed;
+    report_.unchanged += done.books.unchanged;
+    report_.covers += done.covers;
+    if (rule_.only) std::move(done.ids.begin(), done.ids.end(), std::back_inserter(kept_));
+    std::move(done.recounts.begin(), done.recounts.end(), std::back_inserter(report_.recounts));
+    std::move(done.changes.begin(), done.changes.end(), std::back_inserter(report_.changes));
+    report_.counted_since += done.counted_since;
+    report_.as_before += done.as_before;
+    for (RefusedBook& refused : done.refused) {
+      const auto row = std::find_if(batch_.begin(), batch_.end(), [&](const auto& each) {
+        return each.book.id == refused.book_id;
+      });
+      reject(lines_.at(refused.book_id), std::move(refused.reason),
+             row->book.title.empty() ? refused.book_id : row->book.title);
+    }
+    refused_late_ += done.refused.size();
+    batch_.clear();
+    return absl::OkStatus();
+  }
+
+  absl::Status remove_others() {
+    if (!rule_.only || kept_.empty() || !report_.bad.empty()) return absl::OkStatus();
+    return in_check(rule_, pool_, base::Deadline::after(clock_, kBatchMs),
+                    [this](postgres::Transaction& transaction) -> absl::Status {
+                      BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
+                                                 transaction.query(kRemoveOthers, {kept_}));
+                      report_.removed = rows[0].int64("removed");
+                      return absl::OkStatus();
+                    });
+  }
+
+  ImportReport take_report() {
+    std::stable_sort(report_.bad.begin(), report_.bad.end(),
+                     [](const BadLine& a, const BadLine& b) { return a.line < b.line; });
+    return std::move(report_);
+  }
+  uint64_t rows() const { return lines_.size() + report_.bad.size() - refused_late_; }
+
+ private:
+  void reject(size_t line, std::string reason, std::string book = "") {
+    report_.bad.push_back({line, std::move(reason), std::move(book)});
+  }
+
+  const catalogue::BookTable& table_;
+  const ImportRule rule_;
+  postgres::Pool& pool_;
+  const base::Clock& clock_;
+  SoldBefore sold_before_;
+  std::vector<catalogue::BookRow> batch_;
+  ImportReport report_;
+  std::unordered_map<std::string, size_t> lines_;  // id → its first line
+  size_t refused_late_ = 0;                        // bad ones that are in lines_, too
+  std::vector<std::string> kept_;                  // ids, where the others shall go
+};
+
+// How many rows there will be, judged by the size of those read so far: exact at the end.
+uint64_t estimate_rows(uint64_t rows, size_t position, size_t size) {
+  if (position >= size || position == 0) return rows;
+  return std::max<uint64_t>(rows + 1, rows * size / position);
+}
+
+absl::StatusOr<catalogue::BookTable> read_header(CsvReader& reader, const std::string& currency) {
+  CsvRecord header;
+  if (!reader.next(header)) return absl::InvalidArgumentError("the file is empty");
+  // Spreadsheets tell each other the delimiter in a line of its own: "sep=;".
+  if (header.error.empty() && header.fields[0] == "sep=" && !reader.next(header))
+    return absl::InvalidArgumentError("the file is empty");
+  if (!header.error.empty())
+    return absl::InvalidArgumentError("line " + std::to_string(header.line) + ": " + header.error);
+  auto table = catalogue::BookTable::read_header(header.fields, currency);
+  if (const auto* wrong = std::get_if<std::string>(&table))
+    return absl::InvalidArgumentError(*wrong);
+  return std::get<catalogue::BookTable>(std::move(table));
+}
+
+// Takes out the numbers of those books that were counted again after this table; how many there
+// were.
+absl::StatusOr<size_t> keep_newer_counts(postgres::Transaction& transaction, const ImportRule& rule,
+                                         const std::vector<std::string>& ids,
+                                         std::vector<int64_t>& numbers) {
+  if (!rule.counted_at_ms || rule.recount) return 0;
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto newer,
+                             transaction.query(kCountedSince, {ids, numbers, *rule.counted_at_ms}));
+  std::set<std::string> kept;
+  for (const postgres::Row row : newer) kept.insert(row.text("book_id"));
+  for (size_t i = 0; i < ids.size(); ++i) {
+    if (kept.contains(ids[i])) numbers[i] = kNobodyCounted;
+  }
+  return kept.size();
+}
+
+absl::StatusOr<std::vector<Recount>> import_stock(postgres::Transaction& transaction,
+                                                  std::span<const catalogue::BookRow> rows,
+                                                  const ImportRule& rule,
+                                                  const SoldBefore& sold_before,
+                                                  size_t& counted_since, size_t& as_before) {
+  std::vector<std::string> ids;
+  std::vector<int64_t> numbers, sold;
+  for (const catalogue::BookRow& row : rows) {
+    ids.push_back(row.book.id);
+    numbers.push_back(row.stock.value_or(kNobodyCounted));
+    const auto found = sold_before.find(row.book.id);
+    sold.push_back(found == sold_before.end() ? 0 : found->second);
+  }
+  BOOKSTORE_ASSIGN_OR_RETURN(counted_since, keep_newer_counts(transaction, rule, ids, numbers));
+  if (!rule.recount) {
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto same, transaction.query(kAsBefore, {ids, numbers}));
+    as_before = static_cast<size_t>(same[0].int64("books"));
+  }
+  postgres::Param before = std::nullopt;
+  if (rule.counted_at_ms) before = sold;
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const auto counted,
+      transaction.query(kImportStock, {ids, numbers, before, rule.counted_at_ms, rule.recount}));
+  std::vector<Recount> recounts;
+  for (const postgres::Row row : counted) {
+    if (const auto free_before = row.maybe_int64("free_before"))
+      recounts.push_back({row.text("book_id"), *free_before, row.int64("free_after")});
+  }
+  return recounts;
+}
+
+// How many there are to fetch. Somebody else does (src/domain/covers); until then, and without one,
+// a book has a drawn cover.
+absl::StatusOr<size_t> name_covers(postgres::Transaction& transaction,
+                                   std::span<const catalogue::BookRow> rows) {
+  std::vector<std::string> ids, urls;
+  for (const catalogue::BookRow& row : rows) {
+    if (row.cover_url.empty()) continue;
+    ids.push_back(row.book.id);
+    urls.push_back(row.cover_url);
+  }
+  if (ids.empty()) return 0;
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto named, transaction.query(kNameCovers, {ids, urls}));
+  return named.rows();
+}
+
+// The rows with what the shop knows of their books; without those that are new and lack something.
+std::vector<catalogue::BookRow> complete_rows(std::span<const catalogue::BookRow> rows,
+                                              const std::vector<catalogue::Book>& known,
+                                              bool tell_changes, ImportedBooks& done) {
+  std::unordered_map<std::string, const catalogue::Book*> by_id;
+  std::unordered_map<std::string, std::vector<const catalogue::Book*>> by_isbn;
+  for (const catalogue::Book& book : known) {
+    by_id.emplace(book.id, &book);
+    if (book.isbn13) by_isbn[*book.isbn13].push_back(&book);
+  }
+  std::set<std::string> taken;
+  std::vector<catalogue::BookRow> whole;
+  for (const catalogue::BookRow& given : rows) {
+    catalogue::BookRow row = given;
+    const auto found = by_id.find(row.book.id);
+    const catalogue::Book* book = found == by_id.end() ? nullptr : found->second;
+    if (book == nullptr && row.by_isbn) {
+      const auto& same = by_isbn[row.book.id];
+      if (same.size() > 1) {
+        done.refused.push_back({given.book.id, "is the ISBN of " + same[0]->id + " and of " +
+                                                   same[1]->id + ": say in a column id which"});
+        continue;
+      }
+      if (!same.empty()) book = same.front();
+    }
+    if (book != nullptr) catalogue::complete(row, *book);
+    if (const std::string lacks = catalogue::lacking(row); !lacks.empty()) {
+      done.refused.push_back({given.book.id, "is a new book and lacks " + lacks});
+      continue;
+    }
+    if (!taken.insert(row.book.id).second) {
+      done.refused.push_back({given.book.id, "is the same book as another line, " + row.book.id});
+      continue;
+    }
+    if (tell_changes && book != nullptr) {
+      const std::string changes = catalogue::describe_changes(*book, row.book);
+      if (!changes.empty()) done.changes.push_back(row.book.id + ": " + changes);
+    }
+    whole.push_back(std::move(row));
+  }
+  return whole;
+}
+
+absl::Status import_in(postgres::Transaction& transaction, std::span<const catalogue::BookRow> rows,
+                       const ImportRule& rule, const SoldBefore& sold_before, ImportedBooks& done) {
+  done = {};
+  std::vector<std::string> ids, isbns;
+  for (const catalogue::BookRow& row : rows) {
+    ids.push_back(row.book.id);
+    if (row.by_isbn) isbns.push_back(row.book.id);
+  }
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto known, catalogue::Store::known(transaction, ids, isbns));
+  const auto whole = complete_rows(rows, known, rule.check, done);
+  if (whole.empty()) return absl::OkStatus();
+  std::vector<catalogue::Book> books;
+  for (const catalogue::BookRow& row : whole) {
+    books.push_back(row.book);
+    done.ids.push_back(row.book.id);
+  }
+  BOOKSTORE_ASSIGN_OR_RETURN(done.books, catalogue::Store::upsert(transaction, books));
+  BOOKSTORE_ASSIGN_OR_RETURN(done.recounts, import_stock(transaction, whole, rule, sold_before,
+                                                         done.counted_since, done.as_before));
+  BOOKSTORE_ASSIGN_OR_RETURN(done.covers, name_covers(transaction, whole));
+  return absl::OkStatus();
+}
+
+}  // namespace
+
+absl::StatusOr<ImportedBooks> import_books(std::span<const catalogue::BookRow> rows,
+                                           const ImportRule& rule, postgres::Pool& pool,
+                                           base::Deadline deadline, const SoldBefore& sold_before) {
+  ImportedBooks done;
+  BOOKSTORE_RETURN_IF_ERROR(in_check(rule, pool, deadline, [&](postgres::Transaction& transaction) {
+    return import_in(transaction, rows, rule, sold_before, done);
+  }));
+  return done;
+}
+
+absl::StatusOr<bool> remove_book(const std::string& book_id, postgres::Pool& pool,
+                                 base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool.query(kRemoveOne, {book_id}, deadline));
+  return rows[0].int64("removed") > 0;
+}
+
+absl::StatusOr<ImportReport> import_csv(std::string_view text, postgres::Pool& pool,
+                                        const base::Clock& clock,
+                                        const std::function<void(const base::Progress&)>& progress,
+                                        const ImportRule& rule) {
+  CsvReader reader(text, find_delimiter(text));
+  BOOKSTORE_ASSIGN_OR_RETURN(const catalogue::BookTable table, read_header(reader, rule.currency));
+  Importer importer(table, rule, pool, clock);
+  BOOKSTORE_RETURN_IF_ERROR(importer.read_sales());
+  const base::SteadyMs started_ms = clock.steady_ms();
+  for (CsvRecord record; reader.next(record);) {
+    BOOKSTORE_RETURN_IF_ERROR(importer.add(record));
+    const uint64_t total = estimate_rows(importer.rows(), reader.position(), text.size());
+    if (importer.rows() % kBatchRows == 0 && importer.rows() < total)
+      progress({"catalogue", importer.rows(), total, clock.steady_ms() - started_ms});
+  }
+  BOOKSTORE_RETURN_IF_ERROR(importer.flush());
+  BOOKSTORE_RETURN_IF_ERROR(importer.remove_others());
+  progress({"catalogue", importer.rows(), importer.rows(), clock.steady_ms() - started_ms});
+  ImportReport report = importer.take_report();
+  if (!rule.check && report.inserted + report.changed + report.removed > 0) {
+    BOOKSTORE_RETURN_IF_ERROR(
+        catalogue::Store(pool).refresh_words(base::Deadline::after(clock, kBatchMs)));
+  }
+  return report;
+}
+
+}  // namespace bookstore::catalogue

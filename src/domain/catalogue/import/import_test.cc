@@ -1,0 +1,309 @@
+#include "catalogue/import/import.h"
+
+#include <gtest/gtest.h>
+
+#include <thread>
+
+#include "base/clock.h"
+#include "base/ids.h"
+#include "base/random.h"
+#include "inventory/store.h"
+#include "tests/fakes/postgres/test_database.h"
+
+namespace bookstore::catalogue {
+namespace {
+
+using postgres::TestDatabase;
+
+constexpr char kHeader[] =
+    "id,isbn13,title,authors,year,language,subjects,description,price_minor,currency,stock\n";
+
+std::string row(const std::string& id, int price_minor, int stock) {
+  return id + ",,Dune,Frank Herbert,1965,en,science fiction;ecology,\"A desert, a duke.\"," +
+         std::to_string(price_minor) + ",EUR," + std::to_string(stock) + "\n";
+}
+
+class ImportTest : public testing::Test {
+ protected:
+  void SetUp() override {
+    if (!TestDatabase::available()) GTEST_SKIP() << TestDatabase::kSkipReason;
+    database_ = std::make_unique<TestDatabase>();
+  }
+  ImportReport load(const std::string& text, const ImportRule& rule = {}) {
+    auto report = import_csv(
+        text, database_->pool(), database_->clock(), [](const base::Progress&) {}, rule);
+    EXPECT_TRUE(report.ok()) << report.status();
+    return report.value_or(ImportReport{});
+  }
+  int64_t number(const std::string& sql) {
+    sql_ = sql;
+    const auto result = database_->pool().query({sql_}, {}, database_->deadline());
+    EXPECT_TRUE(result.ok()) << result.status();
+    return result.ok() && !result->empty() ? (*result)[0].int64("n") : -1;
+  }
+  int64_t free() { return number("SELECT free AS n FROM inventory.stock WHERE book_id = 'a'"); }
+  int64_t wrong() { return number("SELECT count(*) AS n FROM inventory.published_audit"); }
+
+  // An order as the executor sends it: it holds copies of a until it is sold or released.
+  std::string hold(int64_t quantity) {
+    const std::string order = base::make_order_id(database_->clock(), random_).value;
+    EXPECT_EQ(ask(inventory::Ask::kPrepare, order, quantity), inventory::Answer::kPrepared);
+    return order;
+  }
+  void sell(const std::string& order) {
+    EXPECT_EQ(ask(inventory::Ask::kCommit, order, 0), inventory::Answer::kCommitted);
+  }
+  inventory::Answer ask(inventory::Ask what, const std::string& order, int64_t quantity) {
+    inventory::Store store(database_->pool(), "inventory");
+    const auto answers =
+        store.call(what, 1, {{order, {{"a", quantity}}, {}}}, database_->deadline());
+    EXPECT_TRUE(answers.ok()) << answers.status();
+    return answers.ok() ? answers->front().answer : inventory::Answer::kContradiction;
+  }
+  // A time that lies after all that has happened and before all that will.
+  base::WallMs now() {
+    const base::WallMs moment = database_->clock().wall_ms() + 1;
+    while (database_->clock().wall_ms() <= moment) std::this_thread::yield();
+    return moment;
+  }
+
+  std::unique_ptr<TestDatabase> database_;
+  base::SeededRandom random_{20261219};
+  std::string sql_;
+};
+
+TEST_F(ImportTest, BooksAndStockComeTogetherAndTheSecondTimeChangesNothing) {
+  const std::string file = kHeader + row("a", 940, 7) + row("b", 1100, 0);
+  const ImportReport first = load(file);
+  EXPECT_EQ(first.inserted, 2);
+  EXPECT_TRUE(first.recounts.empty()) << "they are new";
+  EXPECT_EQ(number("SELECT free AS n FROM inventory.published_stock WHERE book_id = 'a'"), 7);
+  const int64_t revision = number("SELECT max(revision) AS n FROM catalogue.published_books");
+
+  const ImportReport second = load(file);
+  EXPECT_EQ(second.inserted + second.changed, 0);
+  EXPECT_TRUE(second.recounts.empty());
+  EXPECT_EQ(second.unchanged, 2);
+  EXPECT_EQ(number("SELECT max(revision) AS n FROM catalogue.published_books"), revision);
+}
+
+TEST_F(ImportTest, TheStockIsWhatWasCountedOnTheShelf) {
+  load(kHeader + row("a", 940, 7));
+  const base::WallMs before_the_sale = now();
+  sell(hold(2));
+  const base::WallMs after_the_sale = now();
+  EXPECT_EQ(free(), 5);
+
+  const ImportReport same = load(kHeader + row("a", 940, 7), {.counted_at_ms = after_the_sale});
+  EXPECT_EQ(free(), 5) << "the same file brings nothing back";
+  EXPECT_EQ(same.as_before, 1u) << "and that is told";
+  const ImportReport counted = load(kHeader + row("a", 940, 12), {.counted_at_ms = after_the_sale});
+  EXPECT_EQ(free(), 12) << "twelve stand there";
+  ASSERT_EQ(counted.recounts.size(), 1u);
+  EXPECT_EQ(counted.recounts[0].free_before, 5);
+  EXPECT_EQ(counted.recounts[0].free_after, 12);
+  const ImportReport old = load(kHeader + row("a", 940, 9), {.counted_at_ms = before_the_sale});
+  EXPECT_EQ(free(), 12) << "somebody has counted since";
+  EXPECT_EQ(old.counted_since, 1u);
+  load(kHeader + row("a", 940, 9), {.counted_at_ms = before_the_sale, .recount = true});
+  EXPECT_EQ(free(), 7) << "two of the nine were sold since";
+  EXPECT_EQ(wrong(), 0);
+}
+
+TEST_F(ImportTest, ATableWithoutIdsMeansTheBooksThatHaveItsIsbns) {
+  load("id,isbn,title,author,price,currency,stock\na,9780306406157,Atlas,Mara Lind,9.45,EUR,7\n");
+  const ImportReport counted = load("ISBN;Qty\n0-306-40615-2;3\n9783161484100;2\n");
+  EXPECT_EQ(counted.inserted, 0);
+  ASSERT_EQ(counted.bad.size(), 1u) << "a new book needs more than a count";
+  EXPECT_EQ(counted.bad[0].line, 3u);
+  EXPECT_EQ(counted.bad[0].reason, "is a new book and lacks title, price");
+  EXPECT_EQ(free(), 3);
+  EXPECT_EQ(number("SELECT count(*) AS n FROM catalogue.published_books"), 1);
+  EXPECT_EQ(wrong(), 0);
+}
+
+TEST_F(ImportTest, ACountOfAnIsbnThatTwoBooksHaveIsNobodys) {
+  load(
+      "id,isbn,title,price,currency,stock\na,9780306406157,Atlas,9.45,EUR,7\n"
+      "b,9780306406157,Atlas in leather,94.50,EUR,1\n");
+  const ImportReport counted = load("ISBN;Qty\n9780306406157;3\n");
+  ASSERT_EQ(counted.bad.size(), 1u);
+  EXPECT_EQ(counted.bad[0].reason, "is the ISBN of a and of b: say in a column id which");
+  EXPECT_EQ(free(), 7);
+}
+
+TEST_F(ImportTest, ANewBookWithoutAPriceIsToldWhatItLacks) {
+  const ImportReport report = load("id,title,price,currency\na,Atlas,,EUR\n");
+  ASSERT_EQ(report.bad.size(), 1u);
+  EXPECT_EQ(report.bad[0].reason, "is a new book and lacks price");
+}
+
+TEST_F(ImportTest, OthersGoOnlyWhereEveryLineIsABook) {
+  load(kHeader + row("a", 940, 7) + row("b", 940, 7));
+  const auto books = [this] { return number("SELECT count(*) AS n FROM catalogue.book"); };
+  EXPECT_EQ(load(kHeader + row("c", 940, 7) + "b,\n", {.only = true}).removed, 0);
+  EXPECT_EQ(books(), 3) << "who knows what the second line was to be?";
+  EXPECT_EQ(load(kHeader + row("c", 940, 7), {.check = true, .only = true}).removed, 2);
+  EXPECT_EQ(books(), 3);
+  EXPECT_EQ(load(kHeader + row("c", 940, 7), {.only = true}).removed, 2);
+  EXPECT_EQ(books(), 1);
+  load(kHeader + row("a", 940, 7));
+  EXPECT_EQ(free(), 7) << "it has come back";
+}
+
+TEST_F(ImportTest, CoversAreCountedOnceWhileNobodyHasFetchedThem) {
+  const std::string table = "id,title,price,cover_url\na,Atlas,9 EUR,https://example.org/a.jpg\n";
+  EXPECT_EQ(load(table).covers, 1u);
+  EXPECT_EQ(load(table).covers, 0u) << "its turn comes";
+}
+
+TEST_F(ImportTest, ACheckTellsWhatWouldBeDifferentAndAnEmptyCellIsNoNews) {
+  load("id,title,author,price,currency\na,Atlas,Mara Lind,9.45,EUR\n");
+  const std::string slip = "id,title,author,price,currency\na,Atlas,,945,EUR\n";
+  const ImportReport asked = load(slip, {.check = true});
+  EXPECT_EQ(asked.changes, (std::vector<std::string>{"a: price EUR 9.45 → EUR 945.00"}));
+  EXPECT_EQ(number("SELECT price_minor AS n FROM catalogue.published_books"), 945);
+  load(slip);
+  EXPECT_EQ(number("SELECT cardinality(authors) AS n FROM catalogue.published_books"), 1);
+}
+
+TEST_F(ImportTest, ABookThatIsTakenOffSaleComesBackWithAnImport) {
+  load(kHeader + row("a", 940, 7) + row("b", 940, 1));
+  const auto deadline = base::Deadline::after(database_->clock(), 5'000);
+  EXPECT_TRUE(*remove_book("a", database_->pool(), deadline));
+  EXPECT_FALSE(*remove_book("a", database_->pool(), deadline));
+  EXPECT_EQ(number("SELECT count(*) AS n FROM catalogue.published_books"), 1);
+  load(kHeader + row("a", 940, 7));
+  EXPECT_EQ(free(), 7);
+  EXPECT_EQ(wrong(), 0);
+}
+
+TEST_F(ImportTest, ARecountTakesTheSameNumberForANewCount) {
+  load(kHeader + row("a", 940, 7));
+  sell(hold(3));
+  EXPECT_EQ(
+      load(kHeader + row("a", 940, 7), {.counted_at_ms = now(), .recount = true}).recounts.size(),
+      1u);
+  EXPECT_EQ(free(), 7);
+  EXPECT_EQ(wrong(), 0);
+}
+
+TEST_F(ImportTest, WhatOrdersHoldStandsOnTheShelfAndIsNotSoldTwice) {
+  load(kHeader + row("a", 940, 7));
+  const std::string sold = hold(3), released = hold(2);
+  const base::WallMs counted_at = now();
+  sell(sold);
+  // Four of the seven are found, when five were still held: one more than there is.
+  load(kHeader + row("a", 940, 4), {.counted_at_ms = counted_at});
+  EXPECT_EQ(free(), 4 - 3 - 2);
+  EXPECT_EQ(wrong(), 0);
+  const std::string late = base::make_order_id(database_->clock(), random_).value;
+  EXPECT_EQ(ask(inventory::Ask::kPrepare, late, 1), inventory::Answer::kRefused);
+  EXPECT_EQ(ask(inventory::Ask::kAbort, released, 0), inventory::Answer::kAborted);
+  EXPECT_EQ(free(), 1);
+  sell(hold(1));
+  EXPECT_EQ(free(), 0);
+  EXPECT_EQ(wrong(), 0);
+}
+
+TEST_F(ImportTest, CountsWhileOrdersRunLoseNoCopy) {
+  load(kHeader + row("a", 940, 1'000));
+  std::thread buyers([&] {
+    for (int i = 0; i < 60; ++i) sell(hold(1));
+  });
+  int64_t counts = 0;
+  for (int i = 0; i < 40; ++i) {
+    // Whoever counts sees what is there at that moment, and the import comes a little later.
+    const base::WallMs counted_at = now();
+    const int64_t on_the_shelf = 1'000 + i;
+    counts += static_cast<int64_t>(
+        load(kHeader + row("a", 940, static_cast<int>(on_the_shelf)), {.counted_at_ms = counted_at})
+            .recounts.size());
+  }
+  buyers.join();
+  EXPECT_EQ(counts, 39) << "the first number was there";
+  EXPECT_EQ(wrong(), 0);
+  EXPECT_LE(free(), 1'039);
+  EXPECT_GE(free(), 1'039 - 60);
+}
+
+TEST_F(ImportTest, ACheckTellsAllOfItAndChangesNothing) {
+  load(kHeader + row("a", 940, 7));
+  const ImportReport asked =
+      load(kHeader + row("a", 950, 9) + row("b", 940, 1) + row("c", -1, 1), {.check = true});
+  EXPECT_EQ(asked.inserted, 1);
+  EXPECT_EQ(asked.changed, 1);
+  EXPECT_EQ(asked.bad.size(), 1u);
+  ASSERT_EQ(asked.recounts.size(), 1u);
+  EXPECT_EQ(asked.recounts[0].free_after, 9);
+  EXPECT_EQ(free(), 7);
+  EXPECT_EQ(number("SELECT sum(price_minor)::bigint AS n FROM catalogue.published_books"), 940);
+}
+
+TEST_F(ImportTest, ColumnsThatATableHasNotStayAsTheyAre) {
+  load(kHeader + row("a", 940, 7));
+  const ImportReport report =
+      load("SKU;Title;Price;Aisle\na;Dune;9,90 EUR;4\nb;An Atlas;30 EUR;4\n");
+  EXPECT_EQ(report.ignored, (std::vector<std::string>{"Aisle"}));
+  EXPECT_EQ(report.inserted, 1);
+  EXPECT_EQ(report.changed, 1);
+  EXPECT_EQ(free(), 7) << "nobody counted";
+  EXPECT_EQ(number("SELECT count(*) AS n FROM catalogue.published_books WHERE book_id = 'a' AND "
+                   "price_minor = 990 AND year = 1965 AND authors = '{Frank Herbert}'"),
+            1);
+  EXPECT_EQ(number("SELECT count(*) AS n FROM catalogue.published_books WHERE book_id = 'b' AND "
+                   "year IS NULL AND authors = '{}' AND language = 'und'"),
+            1);
+  EXPECT_EQ(number("SELECT free AS n FROM inventory.published_stock WHERE book_id = 'b'"), 0);
+}
+
+TEST_F(ImportTest, TwoImportsAtOnceAreOneAfterTheOther) {
+  std::string up = kHeader, down = kHeader;
+  for (int i = 0; i < 300; ++i) {
+    up += row("b" + std::to_string(i), 900, 5);
+    down += row("b" + std::to_string(299 - i), 901, 6);
+  }
+  std::thread other([&] { load(up); });
+  load(down);
+  other.join();
+  EXPECT_EQ(number("SELECT count(*) AS n FROM inventory.stock WHERE free IN (5, 6)"), 300);
+  EXPECT_EQ(wrong(), 0);
+}
+
+TEST_F(ImportTest, BadRowsAreNamedWithTheirLinesAndTheRestGoesIn) {
+  const ImportReport report = load(kHeader + row("a", 940, 1) + row("b", -5, 1) + "c,too,short\n" +
+                                   row("a", 940, 2) + "d\"e,x\n" + row("f", 940, 1));
+  EXPECT_EQ(report.inserted, 2);
+  ASSERT_EQ(report.bad.size(), 4u);
+  EXPECT_EQ(report.bad[0].line, 3u);
+  EXPECT_EQ(report.bad[0].reason.substr(0, 12), "price_minor:");
+  EXPECT_EQ(report.bad[1].line, 4u);
+  EXPECT_EQ(report.bad[2].line, 5u);
+  EXPECT_EQ(report.bad[2].reason, "id: the same as in line 2");
+  EXPECT_EQ(report.bad[3].line, 6u);
+}
+
+TEST_F(ImportTest, AHeaderThatLacksAColumnLoadsNothing) {
+  const auto report = import_csv("title,price,currency\nDune,9.40,EUR\n", database_->pool(),
+                                 database_->clock(), [](const base::Progress&) {});
+  ASSERT_FALSE(report.ok());
+  EXPECT_NE(report.status().message().find("id (or isbn13)"), absl::string_view::npos);
+  EXPECT_EQ(number("SELECT count(*) AS n FROM catalogue.published_books"), 0);
+}
+
+TEST_F(ImportTest, ProgressOnlyGrowsAndEndsWhole) {
+  std::string file = kHeader;
+  for (int i = 0; i < 350; ++i) file += row("b" + std::to_string(i), 940, 1);
+  std::vector<base::Progress> told;
+  ASSERT_TRUE(
+      import_csv(file, database_->pool(), database_->clock(), [&](const base::Progress& progress) {
+        told.push_back(progress);
+      }).ok());
+  ASSERT_GE(told.size(), 3u);
+  for (size_t i = 1; i < told.size(); ++i) EXPECT_GT(told[i].done, told[i - 1].done);
+  EXPECT_EQ(told.back().done, 350u);
+  EXPECT_EQ(told.back().total, 350u);
+}
+
+}  // namespace
+}  // namespace bookstore::catalogue

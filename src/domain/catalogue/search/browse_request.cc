@@ -1,0 +1,185 @@
+#include "catalogue/search/browse_request.h"
+
+#include <algorithm>
+#include <charconv>
+#include <iterator>
+#include <optional>
+#include <set>
+
+#include "base/text/clean_text.h"
+#include "catalogue/import/printable.h"
+#include "catalogue/language.h"
+#include "catalogue/price.h"
+
+namespace bookstore::catalogue {
+namespace {
+
+constexpr int64_t kPageNumberMax = 1'000'000;  // beyond every end
+constexpr size_t kSubjectMax = 50;             // characters
+constexpr size_t kAuthorMax = 200;             // characters
+constexpr size_t kCursorBytesMax = 64;
+
+constexpr std::pair<std::string_view, SearchMode> kModes[] = {{"keyword", SearchMode::kKeyword},
+                                                              {"semantic", SearchMode::kSemantic},
+                                                              {"hybrid", SearchMode::kHybrid}};
+
+constexpr std::pair<std::string_view, Sort> kSorts[] = {
+    {"title", Sort::kTitle},      {"-title", Sort::kTitleDown}, {"price", Sort::kPrice},
+    {"-price", Sort::kPriceDown}, {"year", Sort::kYear},        {"-year", Sort::kYearDown},
+    {"newest", Sort::kYearDown},  {"relevance", Sort::kUsual}};
+
+std::optional<int64_t> read_whole_number(std::string_view text, int64_t min, int64_t max) {
+  const std::string cleaned = base::clean_code(text);
+  text = cleaned;
+  int64_t value = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
+  if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
+  if (value < min || value > max) return std::nullopt;
+  return value;
+}
+
+// Each sets its field, or says what is wrong.
+std::string read_question(const std::string& text, BrowseRequest& request) {
+  request.question = base::clean_text(text);
+  const auto count = characters(request.question);
+  if (!count || *count < 1 || *count > kQuestionCharactersMax)
+    return "Is 1 to 200 characters of text.";
+  return "";
+}
+
+std::string read_mode(const std::string& text, BrowseRequest& request) {
+  for (const auto& [name, mode] : kModes) {
+    if (name != text) continue;
+    request.mode = mode;
+    return "";
+  }
+  return "Is keyword, semantic or hybrid.";
+}
+
+std::string read_language(const std::string& text, BrowseRequest& request) {
+  request.filters.language = language_code(text);
+  return request.filters.language ? "" : "Is a language such as en, eng or English.";
+}
+
+// Text of 1 to `most` characters.
+std::optional<std::string> read_text(const std::string& text, size_t most) {
+  std::string cleaned = base::clean_text(text);
+  const auto count = characters(cleaned);
+  if (!count || *count < 1 || *count > most) return std::nullopt;
+  return cleaned;
+}
+
+std::string read_subject(const std::string& text, BrowseRequest& request) {
+  request.filters.subject = read_text(text, kSubjectMax);
+  return request.filters.subject ? "" : "Is one subject of a book.";
+}
+
+std::string read_author(const std::string& text, BrowseRequest& request) {
+  request.filters.author = read_text(text, kAuthorMax);
+  return request.filters.author ? "" : "Is the name of an author, or a part of it.";
+}
+
+std::string read_max_price(const std::string& text, BrowseRequest& request) {
+  request.filters.price_minor_max = read_whole_number(text, 0, kPriceMinorMax);
+  return request.filters.price_minor_max ? "" : "A whole number of minor units, 0 to 100000000.";
+}
+
+std::string read_in_stock(const std::string& text, BrowseRequest& request) {
+  request.filters.in_stock = text == "true";
+  return text == "true" || text == "false" ? "" : "Is true or false.";
+}
+
+std::string read_limit(const std::string& text, BrowseRequest& request) {
+  const auto limit = read_whole_number(text, 1, kPageMax);
+  request.limit = static_cast<size_t>(limit.value_or(0));
+  return limit ? "" : "From 1 to 100.";
+}
+
+std::string read_page(const std::string& text, BrowseRequest& request) {
+  const auto page = read_whole_number(text, 1, kPageNumberMax);
+  request.page = static_cast<size_t>(page.value_or(1));
+  return page ? "" : "The number of a page, from 1 on.";
+}
+
+std::string read_sort(const std::string& text, BrowseRequest& request) {
+  for (const auto& [name, sort] : kSorts) {
+    if (name != text) continue;
+    request.sort = sort;
+    return "";
+  }
+  return "Is title, price, year, each with - before it for the other way, newest or relevance.";
+}
+
+std::string read_cursor(const std::string& text, BrowseRequest& request) {
+  if (text.empty() || text.size() > kCursorBytesMax || !printable(text))
+    return "Take it from next_cursor of a page.";
+  request.cursor = text;
+  return "";
+}
+
+struct Parameter {
+  std::string_view name;
+  std::string (*read)(const std::string&, BrowseRequest&);
+};
+constexpr Parameter kParameters[] = {
+    {"q", read_question},        {"mode", read_mode},     {"language", read_language},
+    {"subject", read_subject},   {"author", read_author}, {"max_price", read_max_price},
+    {"in_stock", read_in_stock}, {"sort", read_sort},     {"limit", read_limit},
+    {"page", read_page},         {"cursor", read_cursor}};
+
+}  // namespace
+
+std::variant<BrowseRequest, BadParameter> read_browse_request(
+    std::span<const std::pair<std::string, std::string>> parameters) {
+  BrowseRequest request;
+  std::set<std::string_view> seen;
+  for (const auto& [name, value] : parameters) {
+    const auto parameter = std::find_if(std::begin(kParameters), std::end(kParameters),
+                                        [&](const Parameter& known) { return known.name == name; });
+    if (parameter == std::end(kParameters)) continue;
+    if (!seen.insert(name).second) return BadParameter{name, "Is given more than once."};
+    if (std::string wrong = parameter->read(value, request); !wrong.empty())
+      return BadParameter{name, std::move(wrong)};
+  }
+  if (seen.contains("page") && seen.contains("cursor"))
+    return BadParameter{"page", "A cursor says already where to go on: give one of the two."};
+  return request;
+}
+
+std::string_view to_string(SearchMode mode) {
+  for (const auto& [name, each] : kModes)
+    if (each == mode) return name;
+  return "";
+}
+
+namespace {
+std::string_view to_string(Sort sort) {
+  for (const auto& [name, each] : kSorts)
+    if (each == sort) return name;
+  return "";
+}
+}  // namespace
+
+std::string browse_parameters(const BrowseRequest& request,
+                              std::string (*encode)(std::string_view)) {
+  std::string text;
+  const auto add = [&](std::string_view name, std::string_view value) {
+    if (!text.empty()) text += '&';
+    text.append(name).append("=").append(encode(value));
+  };
+  if (!request.question.empty()) {
+    add("q", request.question);
+    if (request.mode != SearchMode::kHybrid) add("mode", to_string(request.mode));
+  }
+  const Filters& filters = request.filters;
+  if (filters.language) add("language", *filters.language);
+  if (filters.subject) add("subject", *filters.subject);
+  if (filters.author) add("author", *filters.author);
+  if (filters.price_minor_max) add("max_price", std::to_string(*filters.price_minor_max));
+  if (filters.in_stock) add("in_stock", "true");
+  if (request.sort != Sort::kUsual) add("sort", to_string(request.sort));
+  add("limit", std::to_string(request.limit));
+  return text;
+}
+
+}  // namespace bookstore::catalogue

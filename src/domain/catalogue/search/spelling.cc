@@ -1,0 +1,66 @@
+#include "catalogue/search/spelling.h"
+
+#include <algorithm>
+#include <vector>
+
+#include "base/text/utf8.h"
+
+namespace bookstore::catalogue {
+namespace {
+
+constexpr size_t kPartMin = 4;  // characters of a word that may be the beginning of another
+
+size_t edits_allowed(size_t characters) {
+  if (characters < 4) return 0;
+  return characters < 6 ? 1 : characters < 10 ? 2 : 3;
+}
+
+// Optimal string alignment: insertions, deletions, substitutions and swaps of neighbours.
+size_t count_edits(std::u32string_view a, std::u32string_view b) {
+  std::vector<size_t> before(b.size() + 1), last(b.size() + 1), row(b.size() + 1);
+  for (size_t j = 0; j <= b.size(); ++j) last[j] = j;
+  for (size_t i = 1; i <= a.size(); ++i) {
+    row[0] = i;
+    for (size_t j = 1; j <= b.size(); ++j) {
+      row[j] =
+          std::min({last[j] + 1, row[j - 1] + 1, last[j - 1] + (a[i - 1] == b[j - 1] ? 0 : 1)});
+      if (i > 1 && j > 1 && a[i - 1] == b[j - 2] && a[i - 2] == b[j - 1])
+        row[j] = std::min(row[j], before[j - 2] + 1);
+    }
+    std::swap(before, last);
+    std::swap(last, row);
+  }
+  return last[b.size()];
+}
+
+// Slips spare the first letter, or lose it, double it or swap it with the next: vegan is not began.
+bool begin_alike(std::u32string_view written, std::u32string_view meant) {
+  const auto at = [](const auto& characters, size_t i) {
+    return i < characters.size() ? characters[i] : U'\0';
+  };
+  return at(written, 0) == at(meant, 0) || at(written, 0) == at(meant, 1) ||
+         at(written, 1) == at(meant, 0);
+}
+
+}  // namespace
+
+double spelling_likeness(std::string_view asked, std::string_view word, bool sounds_alike) {
+  const auto written = base::utf8::decode(asked), meant = base::utf8::decode(word);
+  const auto longer = static_cast<double>(std::max(written.size(), meant.size()));
+  // Two words in one. At the end only where the rest may be a word, too: kalender is not ender.
+  const bool ends_so = asked.ends_with(word) && written.size() >= meant.size() + kPartMin;
+  if (meant.size() >= kPartMin && meant.size() < written.size() &&
+      2 * meant.size() >= written.size() && (asked.starts_with(word) || ends_so)) {
+    return static_cast<double>(meant.size()) / longer;
+  }
+  // One digit off is another number, not a slip: 1984 and 1985.
+  if (asked.find_first_of("0123456789") != std::string_view::npos) return 0;
+  const size_t edits = count_edits(written, meant);
+  const size_t allowed = edits_allowed(written.size());
+  const bool heard = sounds_alike && edits == allowed + 1 && 5 * edits <= 2 * meant.size();
+  if (edits > allowed && !heard) return 0;
+  if (!sounds_alike && !begin_alike(written, meant)) return 0;
+  return 1 - static_cast<double>(edits) / (longer + 1);
+}
+
+}  // namespace bookstore::catalogue

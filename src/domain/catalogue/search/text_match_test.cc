@@ -1,0 +1,124 @@
+#include "catalogue/search/text_match.h"
+
+#include <gtest/gtest.h>
+#include <rapidcheck.h>
+#include <rapidcheck/gtest.h>
+
+#include <cmath>
+
+namespace bookstore::catalogue {
+namespace {
+
+constexpr int64_t kBooks = 10'000;
+constexpr int64_t kCandidatesMax = 1'000;
+
+QuestionWord word(const std::string& text, int64_t books, bool stop = false) {
+  return {text, stop, {{text, books, 1}}};
+}
+TextMatch plan(const std::vector<QuestionWord>& words) {
+  return plan_text_match(words, kBooks, kCandidatesMax);
+}
+
+TEST(TextMatch, RareWordsBringBooksInAndAllWordsAreScored) {
+  const TextMatch match = plan({word("love", 4'000), word("whale", 20), word("sea", 500)});
+  EXPECT_EQ(match.candidates, "('whale') | ('sea')");
+  EXPECT_EQ(match.terms, (std::vector<std::string>{"'love'", "'whale'", "'sea'"}));
+  EXPECT_GT(match.shares[1], match.shares[2]);
+  EXPECT_GT(match.shares[2], match.shares[0]);
+}
+
+TEST(TextMatch, OfCommonWordsAllMustOccur) {
+  const TextMatch match = plan({word("love", 1'900), word("in", 7'000), word("war", 1'500)});
+  EXPECT_EQ(match.candidates, "('war') & ('love')") << "but one that most books have";
+  EXPECT_EQ(match.any, "('war') | ('love') | ('in')");
+  EXPECT_EQ(match.rarest, "('war')");
+  EXPECT_EQ(plan({word("in", 7'000)}).candidates, "('in')");
+}
+
+TEST(TextMatch, StopWordsCountOnlyWhenThereIsNothingElse) {
+  EXPECT_EQ(plan({word("the", 9'000, true), word("prince", 7)}).terms,
+            std::vector<std::string>{"'prince' | '@prince'"});
+  EXPECT_EQ(plan({word("it", 9'000, true)}).terms, std::vector<std::string>{"'it' | '@it'"});
+  EXPECT_EQ(plan({}).candidates, "");
+}
+
+TEST(TextMatch, AWordAndItsStemsAreOneTermAndSoAreTheLikeliestGuesses) {
+  const TextMatch match =
+      plan({{"running", false, {{"running", 5, 1}, {"run", 50, 1}}},
+            {"whael", false, {{"whale", 20, 0.5}, {"whales", 10, 0.45}, {"while", 900, 0.3}}}});
+  EXPECT_EQ(match.terms, (std::vector<std::string>{"'running' | 'run'", "'whale' | 'whales'"}));
+  EXPECT_EQ(match.candidates, "('whale' | 'whales') | ('running' | 'run')");
+}
+
+TEST(TextMatch, WhatAMisspeltWordLacksInLikenessNobodyGets) {
+  const TextMatch right = plan({word("whale", 20), word("sea", 20)});
+  const TextMatch wrong = plan({{"whael", false, {{"whale", 20, 0.5}}}, word("sea", 20)});
+  EXPECT_DOUBLE_EQ(right.shares[0], 0.5);
+  EXPECT_DOUBLE_EQ(wrong.shares[0], 0.25);
+  EXPECT_DOUBLE_EQ(wrong.shares[1], 0.5);
+}
+
+TEST(TextMatch, QuotesAreWrittenTwice) {
+  EXPECT_EQ(plan({word("o'brien\\", 1)}).candidates, "('o''brien\\\\') | '@o''brien\\\\'");
+}
+
+TEST(TextMatch, ASurnameIsAskedForItselfWhereManyBooksHaveTheWord) {
+  EXPECT_EQ(plan({word("bishop", 20)}).author, "'@bishop'");
+  EXPECT_EQ(plan({word("bishop", 20)}).surname, "") << "few books: they are all looked at anyway";
+  EXPECT_EQ(plan({word("bishop", 4'000)}).surname, "'@bishop'");
+}
+
+TEST(TextMatch, SeveralWordsAreANameWhereAllAreTheAuthors) {
+  EXPECT_EQ(plan({word("elizabeth", 30), word("bishop", 20)}).author,
+            "('elizabeth':B) & ('bishop':B)");
+}
+
+TEST(SecondReading, OneWordIsTakenForAnotherAndAllMustStandInTheTitleOrTheName) {
+  const std::vector<QuestionWord> asked = {word("sylvia", 9), word("plate", 40)};
+  const std::vector<std::vector<Meaning>> others = {{}, {{"plath", 5, 0.8}}};
+  const TextMatch match = plan_second_reading(asked, others, kBooks);
+  EXPECT_EQ(match.candidates, "(('sylvia':A) & ('plath':A)) | (('sylvia':B) & ('plath':B))");
+  EXPECT_EQ(match.author, "(('sylvia':B) & ('plath':B))");
+  EXPECT_EQ(match.terms,
+            (std::vector<std::string>{"'sylvia'", "'plate'", "('plath') & !('plate')"}));
+  EXPECT_DOUBLE_EQ(match.shares[2], 0.8 * match.shares[1]);
+}
+
+TEST(SecondReading, ThereIsNoneOfOneWordOrOfWholeSentencesOrWithoutOtherWords) {
+  const std::vector<Meaning> other = {{"plath", 5, 0.8}};
+  EXPECT_EQ(plan_second_reading({{word("plate", 40)}}, {{other}}, kBooks).candidates, "");
+  const std::vector<QuestionWord> sentence(kNameWordsMax + 1, word("plate", 40));
+  const std::vector<std::vector<Meaning>> others(sentence.size(), other);
+  EXPECT_EQ(plan_second_reading(sentence, others, kBooks).candidates, "");
+  const std::vector<QuestionWord> asked = {word("sylvia", 9), word("plate", 40)};
+  EXPECT_EQ(plan_second_reading(asked, std::vector<std::vector<Meaning>>(2), kBooks).candidates,
+            "");
+}
+
+RC_GTEST_PROP(TextMatch, RareWordsNeverBringInMoreBooksThanAllowed, ()) {
+  std::vector<QuestionWord> words;
+  const int count = *rc::gen::inRange(1, 8);
+  int64_t rarest = kBooks;
+  for (int i = 0; i < count; ++i) {
+    const int64_t books = *rc::gen::inRange<int64_t>(0, kBooks);
+    rarest = std::min(rarest, books);
+    words.push_back(word("w" + std::to_string(i), books));
+  }
+  const TextMatch match = plan(words);
+  RC_ASSERT(match.shares.size() == match.terms.size());
+  double whole = 0;
+  for (const double share : match.shares) {
+    RC_ASSERT(share > 0);
+    whole += share;
+  }
+  RC_ASSERT(std::abs(whole - 1) < 1e-9);
+  if (rarest > kCandidatesMax) return;  // then all words must occur
+  int64_t books = 0;
+  for (const QuestionWord& each : words)
+    if (match.candidates.find("'" + each.text + "'") != std::string::npos)
+      books += each.meanings[0].books;
+  RC_ASSERT(books <= kCandidatesMax);
+}
+
+}  // namespace
+}  // namespace bookstore::catalogue

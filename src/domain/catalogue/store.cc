@@ -1,0 +1,325 @@
+#include "catalogue/store.h"
+
+#include <algorithm>
+#include <set>
+#include <sstream>
+#include <tuple>
+
+#include "base/check.h"
+#include "base/status.h"
+#include "catalogue/search/filter_sql.h"
+
+namespace bookstore::catalogue {
+namespace {
+
+#define BOOK_COLUMNS                                                            \
+  "b.book_id, b.isbn13, b.title, b.authors, b.year, b.language, b.subjects, "   \
+  "b.description, b.price_minor, b.currency, b.initial_stock, b.revision, "     \
+  "(SELECT c.name || ' ' || c.width || ' ' || c.height FROM catalogue.cover c " \
+  " WHERE c.book_id = b.book_id) AS cover "
+
+#define BY_TITLE "b.title COLLATE \"C\", b.book_id COLLATE \"C\""
+#define LAST_TITLE "last.title COLLATE \"C\", last.book_id COLLATE \"C\""
+
+// The first column of an order, and books that have the same in it by title: an index gives the
+// former, and few have the same price or year.
+struct Pages {
+  FilteredStatement by_number;  // $1: how many, $2: after how many
+  FilteredStatement after;      // $1: how many, $2: after which
+
+  // Down: from the greatest on; `column` is empty in an order by title alone.
+  Pages(const std::string& column, bool down)
+      : by_number("SELECT " BOOK_COLUMNS "FROM catalogue.book b WHERE true FILTERS ORDER BY " +
+                      order(column, down) + " LIMIT $1 OFFSET $2",
+                  "b", 3),
+        after(
+            "SELECT " BOOK_COLUMNS
+            "FROM catalogue.book b, (SELECT * FROM catalogue.book WHERE book_id = $2) last WHERE " +
+                behind(column, down) + " FILTERS ORDER BY " + order(column, down) + " LIMIT $1",
+            "b", 3) {}
+
+ private:
+  // Of `table`; books whose year nobody knows come last, whichever way.
+  static std::string value(const std::string& table, const std::string& column, bool down) {
+    if (column != "year") return table + "." + column;
+    return "coalesce(" + table + ".year, " + (down ? "-9999)" : "9999)");
+  }
+  static std::string order(const std::string& column, bool down) {
+    if (!column.empty()) return value("b", column, down) + (down ? " DESC, " : ", ") + BY_TITLE;
+    return down ? "b.title COLLATE \"C\" DESC, b.book_id COLLATE \"C\" DESC" : BY_TITLE;
+  }
+  static std::string behind(const std::string& column, bool down) {
+    const std::string beyond = down ? " < " : " > ";
+    if (column.empty()) return "(" BY_TITLE ")" + beyond + "(" LAST_TITLE ")";
+    const std::string here = value("b", column, down), there = value("last", column, down);
+    return here + (down ? " <= " : " >= ") + there + " AND (" + here + beyond + there +
+           " OR (" BY_TITLE ") > (" LAST_TITLE "))";
+  }
+};
+
+const Pages& pages(Sort sort) {
+  static const Pages title("", false), title_down("", true), price("price_minor", false),
+      price_down("price_minor", true), year("year", false), year_down("year", true);
+  switch (sort) {
+    case Sort::kTitleDown:
+      return title_down;
+    case Sort::kPrice:
+      return price;
+    case Sort::kPriceDown:
+      return price_down;
+    case Sort::kYear:
+      return year;
+    case Sort::kYearDown:
+      return year_down;
+    case Sort::kUsual:
+    case Sort::kTitle:
+      break;
+  }
+  return title;
+}
+
+constexpr postgres::Statement kGet{"SELECT " BOOK_COLUMNS
+                                   "FROM catalogue.book b WHERE b.book_id = ANY($1::text[])"};
+
+constexpr postgres::Statement kKnown{
+    "SELECT " BOOK_COLUMNS
+    "FROM catalogue.book b WHERE b.book_id = ANY($1::text[]) OR b.isbn13 = ANY($2::text[]) "
+    "ORDER BY b.book_id COLLATE \"C\""};
+
+constexpr postgres::Statement kPrices{
+    "SELECT b.book_id, b.title, b.price_minor, b.currency, s.free FROM catalogue.book b "
+    "LEFT JOIN inventory.published_stock s USING (book_id) WHERE b.book_id = ANY($1::text[])"};
+
+// The number is this file's: 'book' in ASCII.
+constexpr postgres::Statement kOneImporter{"SELECT pg_advisory_xact_lock(1651470187)"};
+
+constexpr postgres::Statement kUpsert{
+    "INSERT INTO catalogue.book AS b "
+    "(book_id, isbn13, title, authors, year, language, subjects, description, price_minor, "
+    " currency, initial_stock, revision) "
+    "SELECT made.*, nextval('catalogue.book_revision') FROM ("
+    " SELECT book_id, nullif(isbn13, '') AS isbn13, title, string_to_array(authors, ';') AS "
+    "authors,"
+    "  nullif(year, 0) AS year, language, string_to_array(subjects, ';') AS subjects,"
+    "  description, price_minor, currency, stock "
+    " FROM unnest($1::text[], $2::text[], $3::text[], $4::text[], $5::bigint[], $6::text[], "
+    "  $7::text[], $8::text[], $9::bigint[], $10::text[], $11::bigint[]) "
+    "  AS row(book_id, isbn13, title, authors, year, language, subjects, description, "
+    "   price_minor, currency, stock)) made "
+    // Left out before it is inserted: the words of a book for the search are costly to compute.
+    "WHERE NOT EXISTS (SELECT FROM catalogue.book same "
+    " WHERE same.book_id = made.book_id AND same.book_id = ANY($1::text[]) "
+    " AND (same.isbn13, same.title, same.authors, same.year, same.language, same.subjects,"
+    "  same.description, same.price_minor, same.currency) IS NOT DISTINCT FROM "
+    " (made.isbn13, made.title, made.authors, made.year, made.language, made.subjects,"
+    "  made.description, made.price_minor, made.currency)) "
+    "ON CONFLICT (book_id) DO UPDATE SET "
+    " isbn13 = excluded.isbn13, title = excluded.title, authors = excluded.authors, "
+    " year = excluded.year, language = excluded.language, subjects = excluded.subjects, "
+    " description = excluded.description, price_minor = excluded.price_minor, "
+    " currency = excluded.currency, revision = excluded.revision, updated_at = now() "
+    "RETURNING (b.xmax = 0) AS inserted, b.revision"};
+
+constexpr postgres::Statement kRefreshWords{
+    "REFRESH MATERIALIZED VIEW CONCURRENTLY catalogue.word"};
+
+constexpr postgres::Statement kRenew{
+    "UPDATE catalogue.book SET revision = nextval('catalogue.book_revision') WHERE book_id = $1 "
+    "RETURNING revision"};
+
+constexpr postgres::Statement kNotify{"SELECT pg_notify('catalogue_changed', $1::text)"};
+
+// "NAME 300 450"
+std::optional<CoverPicture> read_cover(const std::optional<std::string>& text) {
+  if (!text) return std::nullopt;
+  std::istringstream fields(*text);
+  CoverPicture cover;
+  fields >> cover.name >> cover.width >> cover.height;
+  return cover;
+}
+
+ListedBook read_book(const postgres::Row& row) {
+  ListedBook listed;
+  Book& book = listed.book;
+  book.id = row.text("book_id");
+  book.isbn13 = row.maybe_text("isbn13");
+  book.title = row.text("title");
+  book.authors = row.texts("authors");
+  if (const auto year = row.maybe_int64("year")) book.year = static_cast<int32_t>(*year);
+  book.language = row.text("language");
+  book.subjects = row.texts("subjects");
+  book.description = row.text("description");
+  book.price = {row.text("currency"), row.int64("price_minor")};
+  book.initial_stock = row.int64("initial_stock");
+  book.cover = read_cover(row.maybe_text("cover"));
+  listed.revision = row.int64("revision");
+  return listed;
+}
+
+std::string join(const std::vector<std::string>& items) {
+  std::string text;
+  for (const std::string& item : items) {
+    if (!text.empty()) text += ';';
+    text += item;
+  }
+  return text;
+}
+
+// The columns of kUpsert's arrays.
+struct UpsertColumns {
+  std::vector<std::string> ids, isbns, titles, authors, languages, subjects, descriptions,
+      currencies;
+  std::vector<int64_t> years, prices, stocks;
+
+  explicit UpsertColumns(std::span<const Book> books) {
+    std::set<std::string_view> seen;
+    for (const Book& book : books) {
+      BOOKSTORE_CHECK(seen.insert(book.id).second, "twice in one upsert: ", book.id);
+      ids.push_back(book.id);
+      isbns.push_back(book.isbn13.value_or(""));
+      titles.push_back(book.title);
+      authors.push_back(join(book.authors));
+      years.push_back(book.year.value_or(0));  // there was no year 0
+      languages.push_back(book.language);
+      subjects.push_back(join(book.subjects));
+      descriptions.push_back(book.description);
+      prices.push_back(book.price.minor);
+      currencies.push_back(book.price.currency);
+      stocks.push_back(book.initial_stock);
+    }
+  }
+  std::vector<postgres::Param> params() const {
+    return {ids,      isbns,        titles, authors,    years, languages,
+            subjects, descriptions, prices, currencies, stocks};
+  }
+};
+
+}  // namespace
+
+void sort_books(std::vector<ListedBook>& books, Sort sort) {
+  if (sort == Sort::kUsual) return;
+  const auto first = [&](const Book& book) -> int64_t {
+    if (sort == Sort::kPrice) return book.price.minor;
+    if (sort == Sort::kPriceDown) return -book.price.minor;
+    if (sort == Sort::kYear) return book.year.value_or(9999);
+    return sort == Sort::kYearDown ? -book.year.value_or(-9999) : 0;
+  };
+  const auto place = [&](const ListedBook& listed) {
+    return std::tuple<int64_t, std::string_view, std::string_view>(
+        first(listed.book), listed.book.title, listed.book.id);
+  };
+  std::sort(books.begin(), books.end(), [&](const ListedBook& a, const ListedBook& b) {
+    return sort == Sort::kTitleDown ? place(b) < place(a) : place(a) < place(b);
+  });
+}
+
+absl::StatusOr<Page> Store::list(const BrowseRequest& request, base::Deadline deadline) {
+  const size_t limit = request.limit;
+  const std::string& cursor = request.cursor;
+  BOOKSTORE_CHECK(limit >= 1 && limit <= kPageMax && request.page >= 1, "limit ", limit);
+  // One more tells whether a page follows.
+  std::vector<postgres::Param> params = {static_cast<int64_t>(limit + 1)};
+  if (cursor.empty()) {
+    params.emplace_back(static_cast<int64_t>((request.page - 1) * limit));
+  } else {
+    params.emplace_back(cursor);
+  }
+  FilteredStatement::add_params(request.filters, params);
+  const Pages& sorted = pages(request.sort);
+  const FilteredStatement& statement = cursor.empty() ? sorted.by_number : sorted.after;
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
+                             pool_.query(statement(request.filters), std::move(params), deadline));
+  if (!cursor.empty() && rows.empty()) {
+    // What followed may be sold or gone by now; a book that never was gave no cursor.
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto last, get_all({cursor}, deadline));
+    if (last.empty()) return absl::InvalidArgumentError("unknown cursor");
+  }
+  Page page;
+  for (const postgres::Row& row : rows) {
+    if (page.books.size() == limit) {
+      page.next_cursor = page.books.back().book.id;
+      break;
+    }
+    page.books.push_back(read_book(row));
+  }
+  return page;
+}
+
+absl::StatusOr<ListedBook> Store::get(const std::string& book_id, base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(auto books, get_all({book_id}, deadline));
+  if (books.empty()) return absl::NotFoundError("no such book");
+  return std::move(books.front());
+}
+
+absl::StatusOr<std::vector<ListedBook>> Store::get_all(const std::vector<std::string>& book_ids,
+                                                       base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool_.query(kGet, {book_ids}, deadline));
+  std::vector<ListedBook> books;
+  for (const postgres::Row& row : rows) books.push_back(read_book(row));
+  return books;
+}
+
+size_t Store::add_prices(postgres::Batch& batch, const std::vector<std::string>& book_ids) {
+  return batch.add(kPrices, {book_ids});
+}
+
+std::map<std::string, Price> Store::read_prices(const postgres::Result& rows) {
+  std::map<std::string, Price> prices;
+  for (const postgres::Row& row : rows) {
+    prices[row.text("book_id")] = {row.text("title"),
+                                   {row.text("currency"), row.int64("price_minor")},
+                                   row.maybe_int64("free")};
+  }
+  return prices;
+}
+
+absl::StatusOr<std::vector<Book>> Store::known(postgres::Transaction& transaction,
+                                               const std::vector<std::string>& book_ids,
+                                               const std::vector<std::string>& isbns) {
+  BOOKSTORE_RETURN_IF_ERROR(transaction.query(kOneImporter).status());
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, transaction.query(kKnown, {book_ids, isbns}));
+  std::vector<Book> books;
+  for (const postgres::Row& row : rows) books.push_back(read_book(row).book);
+  return books;
+}
+
+absl::StatusOr<UpsertReport> Store::upsert(postgres::Transaction& transaction,
+                                           std::span<const Book> books) {
+  const UpsertColumns columns(books);
+  BOOKSTORE_RETURN_IF_ERROR(transaction.query(kOneImporter).status());
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, transaction.query(kUpsert, columns.params()));
+  UpsertReport report;
+  int64_t revision_max = 0;
+  for (const postgres::Row& row : rows) {
+    ++(row.boolean("inserted") ? report.inserted : report.changed);
+    revision_max = std::max(revision_max, row.int64("revision"));
+  }
+  report.unchanged = static_cast<int64_t>(books.size()) - report.inserted - report.changed;
+  if (revision_max > 0) {
+    BOOKSTORE_RETURN_IF_ERROR(transaction.query(kNotify, {std::to_string(revision_max)}).status());
+  }
+  return report;
+}
+
+absl::Status Store::renew(postgres::Transaction& transaction, const std::string& book_id) {
+  BOOKSTORE_RETURN_IF_ERROR(transaction.query(kOneImporter).status());
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, transaction.query(kRenew, {book_id}));
+  if (rows.empty()) return absl::OkStatus();
+  return transaction.query(kNotify, {std::to_string(rows[0].int64("revision"))}).status();
+}
+
+absl::Status Store::refresh_words(base::Deadline deadline) {
+  return pool_.query(kRefreshWords, {}, deadline).status();
+}
+
+absl::StatusOr<UpsertReport> Store::upsert(std::span<const Book> books, base::Deadline deadline) {
+  UpsertReport report;
+  BOOKSTORE_RETURN_IF_ERROR(postgres::in_transaction(
+      pool_, deadline, [&](postgres::Transaction& transaction) -> absl::Status {
+        BOOKSTORE_ASSIGN_OR_RETURN(report, upsert(transaction, books));
+        return absl::OkStatus();
+      }));
+  return report;
+}
+
+}  // namespace bookstore::catalogue

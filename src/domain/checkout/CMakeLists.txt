@@ -1,0 +1,24 @@
+bookstore_library(NAME checkout_core LAYER 2
+  HDRS api/response.h api/field_reader.h api/card_number.h cleanup/protocol.h submission/clock_jump_guard.h validation/step_graph.h pricing.h api/problems.h api/request.h
+  SRCS api/response.cc api/field_reader.cc api/card_number.cc cleanup/protocol.cc validation/step_graph.cc pricing.cc api/problems.cc
+       api/request.cc
+  DEPS base causality json orders_core resilience transaction_verification_core
+  EXTERNAL absl)
+
+bookstore_test(NAME checkout_core_test LABELS fast pure DEPS checkout_core EXTERNAL rapidcheck
+  SRCS api/response_test.cc api/card_number_test.cc cleanup/protocol_test.cc submission/clock_jump_guard_test.cc validation/step_graph_scenario_test.cc
+       validation/step_graph_test.cc pricing_test.cc api/request_test.cc)
+
+bookstore_library(NAME checkout LAYER 4
+  HDRS checkout.h validation/step_runner.h cleanup/worker.h validation/decline_reports.h idempotency/status_by_key.h idempotency/hmac_keys.h idempotency/key_and_price_lookup.h outcome.h cleanup/trigger.h submission/review.h
+       runner.h context.h validation/step_messages.h submission/submit.h api/suggestion_json.h submission/lease_recovery.h
+  SRCS checkout.cc validation/step_runner.cc cleanup/worker.cc validation/decline_reports.cc idempotency/status_by_key.cc idempotency/hmac_keys.cc idempotency/key_and_price_lookup.cc outcome.cc submission/review.cc
+       runner.cc validation/step_messages.cc submission/submit.cc api/suggestion_json.cc submission/lease_recovery.cc
+  DEPS base catalogue causality checkout_core contracts crypto executor_client json orders
+       orders_core postgres resilience rpc telemetry
+  EXTERNAL threads)
+
+bookstore_test(NAME checkout_test LABELS fast database
+  DEPS checkout checkout_fakes postgres_test_database
+  SRCS validation/decline_reports_test.cc submission/submit_test.cc checker_failover_test.cc idempotency/status_by_key_test.cc idempotency/hmac_keys_test.cc outcome_test.cc submission/review_test.cc
+       runner_test.cc validation/step_messages_test.cc)

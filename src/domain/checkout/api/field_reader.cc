@@ -1,0 +1,218 @@
+#include "checkout/api/field_reader.h"
+
+#include <algorithm>
+#include <charconv>
+
+#include "base/text/clean_text.h"
+#include "base/text/utf8.h"
+#include "checkout/api/card_number.h"
+#include "json/json.h"
+
+namespace bookstore::checkout {
+namespace {
+
+constexpr size_t kErrorsMax = 50;  // a body of 64 KiB can be wrong in thousands of places
+
+bool has_control_character(std::string_view text) {
+  return std::any_of(text.begin(), text.end(),
+                     [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7f; });
+}
+
+// A name that can be repeated in an answer: no one puts a card number there by mistake.
+bool plain_name(std::string_view name) {
+  return !name.empty() && name.size() <= 32 && std::all_of(name.begin(), name.end(), [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_';
+  });
+}
+
+bool left_empty(const json::Value& value) {
+  return value.is_null() || (value.is_string() && value.get_string().empty());
+}
+
+std::optional<int64_t> number_in(std::string_view text) {
+  int64_t number = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
+  return number;
+}
+
+// 178 and 178.0 are one number in JSON; -1: none, or below 0.
+int64_t whole_number(const json::Value& value) {
+  if (!value.is_number()) return -1;
+  boost::json::error_code inexact;
+  const auto number = value.to_number<int64_t>(inexact);
+  return inexact ? -1 : number;
+}
+
+}  // namespace
+
+ObjectReader::ObjectReader(const json::Object& object, std::string pointer,
+                           std::vector<FieldError>& errors)
+    : object_(object), pointer_(std::move(pointer)), errors_(errors) {}
+
+const json::Value* ObjectReader::given(std::string_view name) {
+  asked_.emplace(name);
+  const json::Value* value = object_.if_contains(name);
+  return value == nullptr || left_empty(*value) ? nullptr : value;
+}
+
+const json::Value* ObjectReader::needed(std::string_view name) {
+  const json::Value* value = given(name);
+  if (value == nullptr) refuse(name, "required", "This field is needed.");
+  return value;
+}
+
+std::string ObjectReader::text(std::string_view name, size_t characters_max) {
+  return required(name, Kind::kText, characters_max);
+}
+
+std::string ObjectReader::optional_text(std::string_view name, size_t characters_max) {
+  return cleaned(name, given(name), Kind::kText, characters_max);
+}
+
+std::string ObjectReader::code(std::string_view name, size_t characters_max) {
+  return required(name, Kind::kCode, characters_max);
+}
+
+std::string ObjectReader::optional_code(std::string_view name, size_t characters_max) {
+  return cleaned(name, given(name), Kind::kCode, characters_max);
+}
+
+std::string ObjectReader::required(std::string_view name, Kind kind, size_t characters_max) {
+  const size_t errors = errors_.size();
+  std::string text = cleaned(name, needed(name), kind, characters_max);
+  if (text.empty() && errors_.size() == errors) refuse(name, "required", "This field is needed.");
+  return text;
+}
+
+std::string ObjectReader::cleaned(std::string_view name, const json::Value* value, Kind kind,
+                                  size_t characters_max) {
+  if (value == nullptr) return "";
+  std::string text;
+  if (value->is_string()) {
+    const std::string_view typed = value->get_string();
+    text = kind == Kind::kCode ? base::clean_code(typed) : base::clean_text(typed);
+  } else if (const auto number = whole_number(*value); kind == Kind::kCode && number >= 0) {
+    text = std::to_string(number);
+  } else {
+    refuse(name, "wrong_type", "A string is needed.");
+    return "";
+  }
+  if (base::utf8::count(text) > characters_max) {
+    refuse(name, "too_long", "At most " + std::to_string(characters_max) + " characters.");
+  } else if (has_control_character(text)) {
+    refuse(name, "invalid", "Control characters are not allowed.");
+  } else if (kind == Kind::kText && holds_card_number(text)) {
+    refuse_card_number(name);
+  } else {
+    return text;
+  }
+  json::wipe(text);
+  return "";
+}
+
+int64_t ObjectReader::integer(std::string_view name, int64_t min, int64_t max) {
+  const json::Value* value = needed(name);
+  if (value == nullptr) return 0;
+  std::optional<int64_t> read;
+  if (value->is_string()) {
+    read = number_in(base::clean_code(value->get_string()));
+  } else if (value->is_number()) {
+    boost::json::error_code inexact;
+    read = value->to_number<int64_t>(inexact);
+    if (inexact) read.reset();
+  }
+  if (!read) {
+    refuse(name, "wrong_type", "A whole number is needed.");
+    return 0;
+  }
+  const int64_t number = *read;
+  if (number < min || number > max) {
+    refuse(name, "out_of_range",
+           "From " + std::to_string(min) + " to " + std::to_string(max) + ".");
+    return 0;
+  }
+  return number;
+}
+
+std::optional<ObjectReader> ObjectReader::object(std::string_view name) {
+  return object_of(name, needed(name));
+}
+
+std::optional<ObjectReader> ObjectReader::optional_object(std::string_view name) {
+  return object_of(name, given(name));
+}
+
+std::optional<ObjectReader> ObjectReader::object_of(std::string_view name,
+                                                    const json::Value* value) {
+  if (value == nullptr) return std::nullopt;
+  if (!value->is_object()) {
+    refuse(name, "wrong_type", "An object is needed.");
+    return std::nullopt;
+  }
+  return std::optional<ObjectReader>(std::in_place, value->get_object(),
+                                     pointer_ + "/" + std::string(name), errors_);
+}
+
+const json::Array* ObjectReader::array(std::string_view name, size_t size_min, size_t size_max) {
+  const json::Value* value = needed(name);
+  if (value == nullptr) return nullptr;
+  if (!value->is_array()) {
+    refuse(name, "wrong_type", "An array is needed.");
+    return nullptr;
+  }
+  const json::Array& array = value->get_array();
+  if (array.size() < size_min) {
+    refuse(name, "too_few", "At least " + std::to_string(size_min) + ".");
+    return nullptr;
+  }
+  if (array.size() > size_max) {
+    refuse(name, "too_many", "At most " + std::to_string(size_max) + ".");
+    return nullptr;
+  }
+  return &array;
+}
+
+std::optional<ObjectReader> ObjectReader::element(std::string_view array, size_t index,
+                                                  const json::Value& value) {
+  std::string pointer = pointer_ + "/" + std::string(array) + "/" + std::to_string(index);
+  if (!value.is_object()) {
+    note(std::move(pointer), "wrong_type", "An object is needed.");
+    return std::nullopt;
+  }
+  return std::optional<ObjectReader>(std::in_place, value.get_object(), std::move(pointer),
+                                     errors_);
+}
+
+void ObjectReader::refuse_card_number(std::string_view name) {
+  refuse(name, "card_number", "A card number does not belong here.");
+}
+
+void ObjectReader::refuse(std::string_view name, std::string code, std::string detail) {
+  note(pointer_ + "/" + std::string(name), std::move(code), std::move(detail));
+}
+
+bool ObjectReader::blank(std::string_view but_for) const {
+  return std::all_of(object_.begin(), object_.end(), [&](const auto& member) {
+    if (std::string_view(member.key()) == but_for) return true;
+    const json::Value& value = member.value();
+    return left_empty(value) || (value.is_string() && base::clean_text(value.get_string()).empty());
+  });
+}
+
+void ObjectReader::refuse_unknown() {
+  for (const auto& member : object_) {
+    const std::string_view name = member.key();
+    if (asked_.contains(name)) continue;
+    note(plain_name(name) ? pointer_ + "/" + std::string(name) : pointer_, "unknown_field",
+         "There is no such field.");
+  }
+}
+
+void ObjectReader::note(std::string pointer, std::string code, std::string detail) {
+  if (errors_.size() < kErrorsMax) {
+    errors_.push_back({std::move(pointer), std::move(code), std::move(detail)});
+  }
+}
+
+}  // namespace bookstore::checkout

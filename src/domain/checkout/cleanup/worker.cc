@@ -1,0 +1,339 @@
+#include "checkout/cleanup/worker.h"
+
+#include <algorithm>
+#include <chrono>
+#include <latch>
+#include <map>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "base/backoff.h"
+#include "base/crash_point.h"
+#include "base/status.h"
+#include "checkout/cleanup/protocol.h"
+#include "contracts/methods.h"
+#include "orders/clean_up_rows.h"
+#include "postgres/outage_log.h"
+#include "rpc/client.h"
+#include "telemetry/throttle.h"
+
+namespace bookstore::checkout {
+namespace {
+
+namespace wire = contracts::clean_up;
+using causality::VectorClock;
+using orders::CleanUpClaim;
+using orders::CleanUpStep;
+using orders::HistoryRow;
+using telemetry::Level;
+
+constexpr size_t kBatchMax = 32;
+constexpr base::DurationMs kCallMs = 1'000;
+// Longer than all calls and commits of one list.
+constexpr base::DurationMs kLeaseMs = 15'000;
+constexpr base::Backoff kCleanUpBackoff{.initial_ms = 100, .max_ms = 5'000};
+// What is left unanswered is asked again within the claim so often, then with the next one.
+constexpr base::DurationMs kSweepMs = 1'000;
+// So many tries take a minute (again_ms): nobody should have to wait for a checker that long.
+constexpr int kBehindTries = 17;
+
+VectorClock clock_of(const std::string& bytes) {
+  return VectorClock::decode(bytes).value_or(VectorClock());
+}
+
+CleanUpOrder::Seal answer_of(wire::SealOutcome outcome) {
+  switch (outcome) {
+    case wire::SEAL_OUTCOME_SEALED:
+      return CleanUpOrder::Seal::kSealed;
+    case wire::SEAL_OUTCOME_CLEARED:
+    case wire::SEAL_OUTCOME_UNKNOWN:
+      return CleanUpOrder::Seal::kGone;
+    default:
+      return CleanUpOrder::Seal::kLater;
+  }
+}
+
+CleanUpOrder::Clear answer_of(wire::ClearOutcome outcome) {
+  switch (outcome) {
+    case wire::CLEAR_OUTCOME_CLEARED:
+    case wire::CLEAR_OUTCOME_UNKNOWN:
+      return CleanUpOrder::Clear::kGone;
+    case wire::CLEAR_OUTCOME_CONFLICT:
+      return CleanUpOrder::Clear::kConflict;
+    default:
+      return CleanUpOrder::Clear::kLater;
+  }
+}
+
+// An instance of a checker, and the orders that it is asked about in one list.
+struct Target {
+  rpc::Client* service = nullptr;
+  std::string address;
+};
+
+// One list of claims on its way.
+class Round {
+ public:
+  Round(Shared& shared, std::vector<CleanUpClaim> claims)
+      : shared_(shared), claims_(std::move(claims)) {
+    for (const CleanUpClaim& claim : claims_) {
+      targets_.push_back(targets_of(claim));
+      orders_.emplace_back(absl::StrCat(shared_.config.host, "#c", claim.tries),
+                           clock_of(claim.clock), targets_.back().size(),
+                           clock_of(claim.final_clock));
+    }
+  }
+
+  // When the orders that are not done are due again; nothing when all are.
+  std::optional<base::DurationMs> run() {
+    seal();
+    if (!write_sealed()) return kLeaseMs;
+    clear();
+    return write_cleared();
+  }
+
+ private:
+  using Groups = std::map<std::pair<rpc::Client*, std::string>, std::vector<size_t>>;
+
+  // The instances that the row names; without a list (the checks never ended) all there are. One
+  // that is not there any more took its memory with it.
+  std::vector<Target> targets_of(const CleanUpClaim& claim) const {
+    std::vector<Target> targets;
+    const Runner::Services& services = shared_.services;
+    for (rpc::Client* service : {&services.verification, &services.fraud, &services.suggestions}) {
+      for (const auto& [process, address] : service->peers()) {
+        const std::string name = absl::StrCat(service->peer(), "=", address);
+        const bool named = std::find(claim.instances.begin(), claim.instances.end(), name) !=
+                           claim.instances.end();
+        if (claim.instances.empty() || named) targets.push_back({service, address});
+      }
+    }
+    return targets;
+  }
+
+  size_t target_at(size_t order, const Groups::key_type& instance) const {
+    const auto& targets = targets_[order];
+    return static_cast<size_t>(std::find_if(targets.begin(), targets.end(),
+                                            [&](const Target& target) {
+                                              return target.service == instance.first &&
+                                                     target.address == instance.second;
+                                            }) -
+                               targets.begin());
+  }
+
+  template <class Needs>
+  Groups group(Needs needs) const {
+    Groups groups;
+    for (size_t order = 0; order < orders_.size(); ++order) {
+      for (size_t target = 0; target < targets_[order].size(); ++target) {
+        if (!needs(orders_[order], target)) continue;
+        groups[{targets_[order][target].service, targets_[order][target].address}].push_back(order);
+      }
+    }
+    return groups;
+  }
+
+  // One call per instance, all at once.
+  template <class M, class Fill, class Read>
+  void call_all(const M& method, const Groups& groups, Fill fill, Read read) {
+    std::vector<absl::StatusOr<typename M::Reply>> replies(groups.size(),
+                                                           absl::UnknownError("not asked"));
+    std::latch ended(static_cast<ptrdiff_t>(groups.size()));
+    size_t at = 0;
+    for (const auto& [instance, members] : groups) {
+      typename M::Request request;
+      for (const size_t order : members) fill(order, *request.add_orders());
+      // The lists carry each order's clock themselves.
+      instance.first->call(method, request,
+                           {.deadline = base::Deadline::after(shared_.services.clock, kCallMs),
+                            .idempotent = true,
+                            .instance = instance.second},
+                           [&replies, &ended, at](absl::StatusOr<typename M::Reply> reply) {
+                             replies[at] = std::move(reply);
+                             ended.count_down();
+                           });
+      ++shared_.counters.clean_up_calls;
+      ++at;
+    }
+    ended.wait();
+    at = 0;
+    for (const auto& [instance, members] : groups) {
+      const auto& reply = replies[at++];
+      if (!reply.ok()) continue;
+      std::map<std::string, size_t> by_id;
+      for (const size_t order : members) by_id[claims_[order].order_id.value] = order;
+      for (const auto& answer : reply->orders()) {
+        const auto order = by_id.find(answer.order_id());
+        if (order == by_id.end()) continue;
+        read(order->second, target_at(order->second, instance), answer);
+      }
+    }
+  }
+
+  void seal() {
+    const Groups groups =
+        group([](const CleanUpOrder& order, size_t target) { return order.needs_seal(target); });
+    call_all(
+        wire::kSeal, groups,
+        [this](size_t order, wire::SealOrder& out) {
+          out.set_order_id(claims_[order].order_id.value);
+          out.set_attempt(static_cast<uint32_t>(claims_[order].checked_attempt));
+          out.set_clock(orders_[order].send_seal().encode());
+        },
+        [this](size_t order, size_t target, const wire::SealedOrder& answer) {
+          const auto clock = VectorClock::decode(answer.clock());
+          const auto events = causality::decode_events(answer.host(), answer.events());
+          const auto verdict = answer_of(answer.outcome());
+          if (!clock || !events) return;  // not readable: no answer
+          orders_[order].on_seal(target, verdict, *clock);
+          if (verdict != CleanUpOrder::Seal::kSealed) return;
+          histories_.push_back({claims_[order].order_id.value, claims_[order].checked_attempt,
+                                answer.host(), answer.events()});
+        });
+  }
+
+  // Final clocks and events are durable before the first Clear. False: nobody knows whether they
+  // are, or the claims were somebody else's by then.
+  bool write_sealed() {
+    std::vector<CleanUpStep> steps;
+    for (size_t i = 0; i < orders_.size(); ++i) {
+      if (!claims_[i].final_clock.empty()) continue;
+      steps.push_back({claims_[i].order_id, claims_[i].tries,
+                       orders_[i].is_final() ? orders_[i].final_clock().encode() : std::string(),
+                       orders_[i].is_final() ? 0 : again_ms(claims_[i])});
+      histories_.push_back({claims_[i].order_id.value, claims_[i].checked_attempt,
+                            orders_[i].host(), orders_[i].take_events()});
+    }
+    if (steps.empty()) return true;
+    BOOKSTORE_CRASH_BEFORE(kFinalClock);
+    const auto ours =
+        orders::write_clean_up(shared_.services.pool, steps, std::move(histories_), deadline());
+    if (!ours.ok()) {
+      log_failure(ours.status());
+      return false;
+    }
+    BOOKSTORE_CRASH_AFTER(kFinalClock);
+    return ours->size() == steps.size();
+  }
+
+  void clear() {
+    const Groups groups =
+        group([](const CleanUpOrder& order, size_t target) { return order.needs_clear(target); });
+    call_all(
+        wire::kClear, groups,
+        [this](size_t order, wire::ClearOrder& out) {
+          out.set_order_id(claims_[order].order_id.value);
+          out.set_attempt(static_cast<uint32_t>(claims_[order].checked_attempt));
+          out.set_final_clock(orders_[order].final_clock().encode());
+        },
+        [this](size_t order, size_t target, const wire::ClearedOrder& answer) {
+          orders_[order].on_clear(target, answer_of(answer.outcome()));
+        });
+  }
+
+  std::optional<base::DurationMs> write_cleared() {
+    std::vector<std::string> done;
+    std::vector<CleanUpStep> again;
+    std::optional<base::DurationMs> due_ms;
+    for (size_t i = 0; i < orders_.size(); ++i) {
+      if (orders_[i].is_cleared()) {
+        done.push_back(claims_[i].order_id.value);
+        continue;
+      }
+      const base::DurationMs wait_ms = again_ms(claims_[i]);
+      due_ms = std::min(due_ms.value_or(wait_ms), wait_ms);
+      if (!orders_[i].is_final()) continue;  // written before
+      if (orders_[i].has_conflict()) ++shared_.counters.clean_up_conflicts;
+      again.push_back(
+          {claims_[i].order_id, claims_[i].tries,
+           orders_[i].has_conflict() ? std::string() : orders_[i].final_clock().encode(), wait_ms});
+    }
+    tell_if_behind();
+    if (!done.empty()) {
+      BOOKSTORE_CRASH_BEFORE(kCleanedUp);
+      const auto finished = orders::finish_clean_up(shared_.services.pool, done, deadline());
+      if (finished.ok()) {
+        BOOKSTORE_CRASH_AFTER(kCleanedUp);
+        shared_.counters.cleaned_up += done.size();
+      } else {
+        log_failure(finished);
+      }
+    }
+    if (!again.empty()) {
+      const auto written = orders::write_clean_up(shared_.services.pool, again, {}, deadline());
+      if (!written.ok()) log_failure(written.status());
+    }
+    return due_ms;
+  }
+
+  void tell_if_behind() const {
+    size_t behind = 0;
+    std::string checker;
+    for (size_t i = 0; i < orders_.size(); ++i) {
+      if (orders_[i].is_cleared() || claims_[i].tries < kBehindTries) continue;
+      ++behind;
+      for (size_t target = 0; target < targets_[i].size(); ++target) {
+        if (!orders_[i].needs_seal(target) && !orders_[i].needs_clear(target)) continue;
+        checker =
+            absl::StrCat(targets_[i][target].service->peer(), "=", targets_[i][target].address);
+      }
+    }
+    if (behind == 0) return;
+    telemetry::Throttle("clean_up_behind", "", 60'000)
+        .log(Level::kWarning, {{"orders", std::to_string(behind)}, {"checker", checker}});
+  }
+
+  static base::DurationMs again_ms(const CleanUpClaim& claim) {
+    return kCleanUpBackoff.delay_ms(claim.tries - 1);
+  }
+  base::Deadline deadline() const {
+    return base::Deadline::after(shared_.services.clock, kDatabaseMs);
+  }
+  static void log_failure(const absl::Status& status) {
+    telemetry::Throttle("clean_up_not_written", "", 60'000)
+        .log(Level::kWarning, {{"error", base::describe(status)}});
+  }
+
+  Shared& shared_;
+  const std::vector<CleanUpClaim> claims_;
+  std::vector<std::vector<Target>> targets_;  // of each claim
+  std::vector<CleanUpOrder> orders_;
+  std::vector<HistoryRow> histories_;
+};
+
+postgres::OutageLog& clean_up_outages() {
+  static auto& log = *new postgres::OutageLog("clean_up_not_claimed", "clean_up_goes_on");
+  return log;
+}
+
+}  // namespace
+
+CleanUp::CleanUp(Shared& shared) : shared_(shared), thread_([this] { run(); }) {}
+
+CleanUp::~CleanUp() {
+  shared_.outcomes.stop();
+  thread_.join();
+}
+
+void CleanUp::run() {
+  base::DurationMs wait_ms = kSweepMs;
+  while (shared_.outcomes.wait(wait_ms, shared_.config.clean_up_linger_ms, kBatchMax)) {
+    wait_ms = kSweepMs;
+    for (;;) {
+      BOOKSTORE_CRASH_BEFORE(kCleanUpClaim);
+      auto claims =
+          orders::claim_clean_up(shared_.services.pool, kBatchMax, kLeaseMs,
+                                 base::Deadline::after(shared_.services.clock, kDatabaseMs));
+      clean_up_outages().note("", claims.status(), shared_.services.clock.steady_ms());
+      if (!claims.ok()) break;
+      const size_t claimed = claims->size();
+      if (claimed == 0) break;
+      BOOKSTORE_CRASH_AFTER(kCleanUpClaim);
+      const auto due_ms = Round(shared_, *std::move(claims)).run();
+      if (due_ms) wait_ms = std::min(wait_ms, *due_ms);
+      if (claimed < kBatchMax) break;
+    }
+  }
+}
+
+}  // namespace bookstore::checkout

@@ -1,0 +1,21 @@
+#include "checkout/submission/clock_jump_guard.h"
+
+#include <gtest/gtest.h>
+
+namespace bookstore::checkout {
+namespace {
+
+constexpr base::DurationMs kHour = 3'600'000;
+
+TEST(EvenClock, OnlyAClockThatWasSetAheadMakesRowsLookOld) {
+  EvenClock clock;
+  EXPECT_EQ(clock.even_for_ms(50 * kHour, 0), INT64_MAX);
+  EXPECT_EQ(clock.even_for_ms(50 * kHour + 30'900, 30'000), INT64_MAX) << "it drifts a little";
+  EXPECT_EQ(clock.even_for_ms(47 * kHour, 60'000), INT64_MAX) << "set back: all look young";
+  EXPECT_EQ(clock.even_for_ms(52 * kHour, 90'000), 0);
+  EXPECT_EQ(clock.even_for_ms(52 * kHour + 600'000, 690'000), 600'000);
+  EXPECT_EQ(clock.even_for_ms(60 * kHour, 700'000), 0) << "and again";
+}
+
+}  // namespace
+}  // namespace bookstore::checkout

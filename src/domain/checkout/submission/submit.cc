@@ -1,0 +1,104 @@
+#include "checkout/submission/submit.h"
+
+#include "absl/strings/str_cat.h"
+#include "base/check.h"
+#include "base/crash_point.h"
+#include "base/status.h"
+#include "checkout/api/response.h"
+#include "checkout/validation/step_messages.h"
+#include "orders/history_writer.h"
+#include "telemetry/log.h"
+#include "telemetry/throttle.h"
+
+namespace bookstore::checkout {
+namespace {
+
+using executor_client::SubmitResult;
+
+bool in_the_log(const SubmitResult& result) {
+  return result.kind == SubmitResult::Kind::kAccepted || result.kind == SubmitResult::Kind::kKnown;
+}
+
+// The stored bytes with the row's accept_before.
+contracts::executor::SubmitRequest stored_submit(const orders::TakenOver& order) {
+  contracts::executor::SubmitRequest request;
+  const bool parsed = request.ParseFromString(order.submit_bytes);
+  BOOKSTORE_CHECK(parsed, "the stored Submit of ", order.order_id.value, " is damaged");
+  request.set_accept_before_ms(order.accept_before_ms);
+  return request;
+}
+
+// What the database keeps of an executor's answer: accepted, or where the order is by now.
+absl::StatusOr<bool> record(Shared& shared, const orders::TakenOver& order,
+                            const SubmittedAgain& submitted, base::Deadline deadline) {
+  orders::Store& orders = shared.services.orders;
+  const SubmitResult& result = submitted.result;
+  if (in_the_log(result)) {
+    const auto state = state_of(result.state).value_or(orders::State::kAccepted);
+    if (state == orders::State::kAccepted) {
+      return orders.accept(order.order_id, order.attempt, result.index, submitted.clock, deadline);
+    }
+    const orders::Transition transition{order.order_id, state, result.reason, result.index};
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto report, orders.project({&transition, 1}, deadline));
+    return report.applied == 1;
+  }
+  // An approved order is never given up: its next take-over writes a new accept_before.
+  if (result.refusal != orders::kReasonExpired || order.was_in_review) return false;
+  const Answer expired =
+      problem_answer(make_problem(orders::kReasonExpired, order.order_id.value, ""));
+  return orders.reject_submitting(order.order_id, order.attempt, orders::kReasonExpired,
+                                  {expired.status, expired.body}, deadline);
+}
+
+}  // namespace
+
+SubmitResult submit(Shared& shared, const contracts::executor::SubmitRequest& request,
+                    int32_t attempt, const std::shared_ptr<causality::Recorder>& recorder,
+                    base::Deadline deadline, const std::string& traceparent) {
+  BOOKSTORE_CRASH_BEFORE(kSubmit);
+  SubmitResult result = shared.services.executor.submit(
+      request, {.deadline = deadline,
+                .order = {request.order_id(), {static_cast<uint32_t>(attempt), 0}, recorder},
+                .traceparent = traceparent});
+  BOOKSTORE_CRASH_AFTER(kSubmit);
+  if (in_the_log(result)) recorder->local("accepted");
+  return result;
+}
+
+SubmittedAgain submit_again(Shared& shared, const orders::TakenOver& order, base::Deadline deadline,
+                            const std::string& traceparent) {
+  // A host of its own continues the order's clock: who takes an order over does not know what its
+  // own earlier work on it has counted since the row was written.
+  const auto recorder = std::make_shared<causality::Recorder>(
+      absl::StrCat(shared.config.host, "#", order.attempt),
+      causality::VectorClock::decode(order.clock).value_or(causality::VectorClock()));
+  SubmittedAgain submitted;
+  submitted.result =
+      submit(shared, stored_submit(order), order.attempt, recorder, deadline, traceparent);
+  submitted.clock = recorder->clock().encode();
+  shared.services.histories.add(
+      {order.order_id.value, order.attempt, recorder->host(), recorder->encode()});
+  return submitted;
+}
+
+void count_taken_over(Shared& shared, const base::OrderId& order_id, int32_t attempt,
+                      std::string_view by) {
+  ++shared.counters.taken_over;
+  telemetry::Throttle("order_taken_over", "", 1'000, 10)
+      .log(telemetry::Level::kInfo, {{"order_id", order_id.value},
+                                     {"attempt", std::to_string(attempt)},
+                                     {"by", std::string(by)}});
+}
+
+void submit_alone(Shared& shared, const orders::TakenOver& order) {
+  const base::Clock& clock = shared.services.clock;
+  const SubmittedAgain submitted =
+      submit_again(shared, order, base::Deadline::after(clock, shared.config.request_ms), "");
+  const auto recorded = record(shared, order, submitted, base::Deadline::after(clock, kDatabaseMs));
+  if (recorded.ok()) return;
+  telemetry::log(
+      telemetry::Level::kWarning, "takeover_not_recorded",
+      {{"order_id", order.order_id.value}, {"error", base::describe(recorded.status())}});
+}
+
+}  // namespace bookstore::checkout

@@ -1,0 +1,85 @@
+#include "checkout/validation/decline_reports.h"
+
+#include <deque>
+#include <mutex>
+#include <utility>
+
+#include "base/deadline.h"
+#include "contracts/methods.h"
+
+namespace bookstore::checkout {
+namespace {
+
+constexpr base::DurationMs kReportMs = 1'000;
+
+}  // namespace
+
+struct DeclineReports::State : std::enable_shared_from_this<State> {
+  State(rpc::Client& fraud_in, const base::Clock& clock_in) : fraud(fraud_in), clock(clock_in) {}
+
+  // With what is queued, unless calls are under way: the last one's end sends the rest. Each
+  // instance is told, as each counts the orders that it knows.
+  void send() {
+    contracts::fraud::ReportRequest request;
+    {
+      const std::lock_guard lock(mutex);
+      if (answers_due > 0 || queue.empty()) return;
+      answers_due = fraud.peers().size();
+      heard = false;
+      while (!queue.empty() && request.declined_order_ids_size() < static_cast<int>(kBatchMax)) {
+        request.add_declined_order_ids(std::move(queue.front()));
+        queue.pop_front();
+      }
+    }
+    const auto count = static_cast<uint64_t>(request.declined_order_ids_size());
+    for (const auto& [name, address] : fraud.peers()) {
+      fraud.call(contracts::fraud::kReport, request,
+                 {.deadline = base::Deadline::after(clock, kReportMs),
+                  .idempotent = true,
+                  .instance = address},
+                 [self = shared_from_this(),
+                  count](const absl::StatusOr<contracts::fraud::ReportReply>& reply) {
+                   if (self->is_last(reply.ok(), count)) self->send();
+                 });
+    }
+  }
+
+  // Of the answers to one batch.
+  bool is_last(bool good, uint64_t count) {
+    const std::lock_guard lock(mutex);
+    heard = heard || good;
+    if (--answers_due > 0) return false;
+    (heard ? counters.sent : counters.lost) += count;
+    return true;
+  }
+
+  rpc::Client& fraud;
+  const base::Clock& clock;
+  mutable std::mutex mutex;  // guards what follows; held for no call
+  std::deque<std::string> queue;
+  size_t answers_due = 0;
+  bool heard = false;  // by one of them
+  Counters counters;
+};
+
+DeclineReports::DeclineReports(rpc::Client& fraud, const base::Clock& clock)
+    : state_(std::make_shared<State>(fraud, clock)) {}
+
+void DeclineReports::report(std::string order_id) {
+  {
+    const std::lock_guard lock(state_->mutex);
+    if (state_->queue.size() >= kQueueMax) {
+      state_->queue.pop_front();
+      ++state_->counters.lost;
+    }
+    state_->queue.push_back(std::move(order_id));
+  }
+  state_->send();
+}
+
+DeclineReports::Counters DeclineReports::counters() const {
+  const std::lock_guard lock(state_->mutex);
+  return state_->counters;
+}
+
+}  // namespace bookstore::checkout

@@ -1,0 +1,99 @@
+#include "covers/fetcher.h"
+
+#include <gtest/gtest.h>
+
+#include <thread>
+
+#include "base/random.h"
+#include "catalogue/import/import.h"
+#include "http/server.h"
+#include "tests/fakes/postgres/test_database.h"
+
+namespace bookstore::covers {
+namespace {
+
+using postgres::TestDatabase;
+
+// A PNG's beginning: 300 by 450 pixels.
+const std::string kPicture("\x89PNG\r\n\x1a\n\0\0\0\rIHDR\0\0\x01\x2c\0\0\x01\xc2", 24);
+
+class FetcherTest : public testing::Test {
+ protected:
+  void SetUp() override {
+    if (!TestDatabase::available()) GTEST_SKIP() << TestDatabase::kSkipReason;
+    database_ = std::make_unique<TestDatabase>();
+    for (const auto& [path, body] :
+         {std::pair<std::string, std::string>{"/emma.png", kPicture}, {"/page", "<html>"}}) {
+      router_.add("GET", path,
+                  [body = body](const std::shared_ptr<http::Exchange>& exchange) {
+                    exchange->respond({.status = 200, .body = body});
+                  },
+                  {"*/*"});
+    }
+    server_ = std::make_unique<http::Server>(http::Server::Config{.listen = "127.0.0.1:0"}, router_,
+                                             clock_, random_);
+    shop_ = "http://127.0.0.1:" + std::to_string(*server_->start());
+  }
+  void import(const std::string& lines) {
+    const auto report =
+        catalogue::import_csv("id,title,price,currency,cover_url\n" + lines, database_->pool(),
+                              clock_, [](const base::Progress&) {});
+    ASSERT_TRUE(report.ok()) << report.status();
+    ASSERT_TRUE(report->bad.empty()) << report->bad[0].reason;
+  }
+  catalogue::ListedBook book(const std::string& id) {
+    return *catalogue::Store(database_->pool()).get(id, database_->deadline());
+  }
+  // Until nobody waits for a picture any more.
+  void fetch_all() {
+    const Fetcher fetcher(database_->pool(), clock_,
+                          {.may_ask = [](const base::IpAddress&) { return true; }});
+    static constexpr postgres::Statement kWaiting{
+        "SELECT count(*) AS n FROM catalogue.cover WHERE next_try_at IS NOT NULL"};
+    const base::Deadline deadline = database_->deadline();
+    while (!deadline.passed(clock_)) {
+      const auto left = database_->pool().query(kWaiting, {}, deadline);
+      if (left.ok() && (*left)[0].int64("n") == 0) return;
+      std::this_thread::yield();
+    }
+    FAIL() << "covers are still waited for";
+  }
+
+  const base::SystemClock clock_;
+  base::SystemRandom random_;
+  http::Router router_;
+  std::unique_ptr<http::Server> server_;
+  std::unique_ptr<TestDatabase> database_;
+  std::string shop_;
+};
+
+TEST_F(FetcherTest, ABookShowsThePictureThatItsTableNames) {
+  import("emma,Emma,9.40,EUR," + shop_ + "/emma.png\nplain,Plain,9.40,EUR,\n");
+  const int64_t before = book("emma").revision;
+  EXPECT_EQ(book("emma").book.cover, std::nullopt);
+  fetch_all();
+  const auto emma = book("emma");
+  ASSERT_TRUE(emma.book.cover.has_value());
+  EXPECT_EQ(emma.book.cover->width, 300);
+  EXPECT_EQ(emma.book.cover->height, 450);
+  EXPECT_GT(emma.revision, before) << "who has the book without it asks again";
+  const auto cover = Store(database_->pool()).read(emma.book.cover->name, database_->deadline());
+  ASSERT_TRUE(cover.ok()) << cover.status();
+  EXPECT_EQ(cover->bytes, kPicture);
+  EXPECT_EQ(cover->content_type, "image/png");
+  EXPECT_EQ(book("plain").book.cover, std::nullopt);
+}
+
+TEST_F(FetcherTest, WhatIsNoPictureLeavesTheLastOne) {
+  import("emma,Emma,9.40,EUR," + shop_ + "/emma.png\n");
+  fetch_all();
+  const auto cover = book("emma").book.cover;
+  import("emma,Emma,9.40,EUR," + shop_ + "/page\n");
+  fetch_all();
+  EXPECT_EQ(book("emma").book.cover, cover);
+  EXPECT_TRUE(absl::IsNotFound(
+      Store(database_->pool()).read(std::string(32, '0'), database_->deadline()).status()));
+}
+
+}  // namespace
+}  // namespace bookstore::covers

@@ -1,0 +1,16 @@
+# This process's way to the executor cluster. The protocol of a submission is pure.
+bookstore_library(NAME executor_client_core LAYER 1
+  HDRS submission.h
+  SRCS submission.cc
+  DEPS base)
+
+bookstore_test(NAME executor_client_core_test LABELS fast pure DEPS executor_client_core
+  SRCS submission_test.cc)
+
+bookstore_library(NAME executor_client LAYER 3
+  HDRS client.h cluster_report.h member_names.h members.h
+  SRCS client.cc client_operators.cc cluster_report.cc member_names.cc members.cc
+  DEPS base contracts executor_client_core json rpc telemetry
+  EXTERNAL threads)
+
+bookstore_test(NAME executor_client_test DEPS executor_client SRCS client_test.cc cluster_report_test.cc)

@@ -1,0 +1,104 @@
+#include "base/concurrency/worker_pool.h"
+
+#include <pthread.h>
+#include <unistd.h>
+
+#include <system_error>
+
+#include "base/check.h"
+
+namespace bookstore::base {
+
+WorkerPool::WorkerPool(std::string name, size_t threads_max, size_t queue_capacity, int niceness)
+    : name_(std::move(name)),
+      threads_max_(threads_max),
+      queue_capacity_(queue_capacity),
+      niceness_(niceness) {
+  BOOKSTORE_CHECK(threads_max > 0, name_);
+}
+
+WorkerPool::~WorkerPool() {
+  stop();
+}
+
+bool WorkerPool::try_submit(std::function<void()> task) {
+  {
+    const std::lock_guard lock(mutex_);
+    const bool taken =
+        !stopping_ && (queue_.size() < free_ || add_thread() ||
+                       (!threads_.empty() && queue_.size() < free_ + queue_capacity_));
+    if (!taken) {
+      ++refused_;
+      return false;
+    }
+    queue_.push_back(std::move(task));
+  }
+  ready_.notify_one();
+  return true;
+}
+
+bool WorkerPool::add_thread() {
+  if (threads_.size() == threads_max_) return false;
+  try {
+    threads_.emplace_back([this] {
+      pthread_setname_np(pthread_self(), name_.substr(0, 15).c_str());
+      if (niceness_ > 0) {
+        [[maybe_unused]] const int now = nice(niceness_);  // Linux: of this thread alone
+      }
+      run();
+    });
+  } catch (const std::system_error&) {
+    return false;  // the system's own limit: what we have must do
+  }
+  ++free_;
+  return true;
+}
+
+void WorkerPool::stop() {
+  {
+    const std::lock_guard lock(mutex_);
+    stopping_ = true;
+  }
+  ready_.notify_all();
+  for (std::thread& thread : threads_) {
+    if (thread.joinable()) thread.join();
+  }
+}
+
+size_t WorkerPool::queued() const {
+  const std::lock_guard lock(mutex_);
+  return queue_.size();
+}
+
+size_t WorkerPool::threads() const {
+  const std::lock_guard lock(mutex_);
+  return threads_.size();
+}
+
+size_t WorkerPool::busy() const {
+  const std::lock_guard lock(mutex_);
+  return threads_.size() - free_;
+}
+
+uint64_t WorkerPool::refused() const {
+  const std::lock_guard lock(mutex_);
+  return refused_;
+}
+
+void WorkerPool::run() {
+  std::unique_lock lock(mutex_);
+  for (;;) {
+    ready_.wait(lock, [this] { return stopping_ || !queue_.empty(); });
+    if (queue_.empty()) return;  // stopping, and everything queued has run
+    std::function<void()> task = std::move(queue_.front());
+    queue_.pop_front();
+    --free_;
+    lock.unlock();
+    task();
+    task = nullptr;  // what it holds may take long to end, or ask this pool
+    lock.lock();
+    ++free_;
+  }
+}
+
+}  // namespace bookstore::base

@@ -1,0 +1,70 @@
+#include "base/concurrency/worker_pool.h"
+
+#include <gtest/gtest.h>
+#include <sys/resource.h>
+
+#include <algorithm>
+#include <atomic>
+#include <latch>
+
+namespace bookstore::base {
+namespace {
+
+TEST(WorkerPool, AtTheLimitItSaysNoAndRunsWhatItTook) {
+  std::atomic<int> ran{0};
+  std::latch started(1), release(1);
+  WorkerPool pool("test", 1, 2);
+  ASSERT_TRUE(pool.try_submit([&] {
+    started.count_down();
+    release.wait();
+    ++ran;
+  }));
+  started.wait();
+  EXPECT_TRUE(pool.try_submit([&] { ++ran; }));
+  EXPECT_TRUE(pool.try_submit([&] { ++ran; }));
+  EXPECT_FALSE(pool.try_submit([&] { ++ran; }));
+  EXPECT_EQ(pool.refused(), 1u);
+  release.count_down();
+  pool.stop();
+  EXPECT_EQ(ran, 3);
+}
+
+TEST(WorkerPool, ItsThreadsAloneGiveWayToOthers) {
+  const int ours = getpriority(PRIO_PROCESS, 0);
+  int theirs = 0;
+  {
+    WorkerPool pool("test", 1, 0, 3);
+    ASSERT_TRUE(pool.try_submit([&] { theirs = getpriority(PRIO_PROCESS, 0); }));
+  }
+  EXPECT_EQ(theirs, std::min(19, ours + 3));
+  EXPECT_EQ(getpriority(PRIO_PROCESS, 0), ours);
+}
+
+TEST(WorkerPool, MakesAThreadOnlyWhenNoneIsFree) {
+  WorkerPool pool("test", 3, 0);
+  EXPECT_EQ(pool.threads(), 0u);
+  for (int task = 0; task < 20; ++task) {
+    std::latch ran(1);
+    while (!pool.try_submit([&] { ran.count_down(); })) {  // they are on their way back
+    }
+    ran.wait();
+  }
+  EXPECT_LE(pool.threads(), 3u);
+
+  std::latch busy(3), release(1);
+  for (int task = 0; task < 3; ++task) {
+    while (!pool.try_submit([&] {
+      busy.count_down();
+      release.wait();
+    })) {
+    }
+  }
+  busy.wait();
+  EXPECT_EQ(pool.threads(), 3u) << "all three run at once";
+  EXPECT_FALSE(pool.try_submit([] { FAIL() << "was refused"; }));
+  release.count_down();
+  pool.stop();
+}
+
+}  // namespace
+}  // namespace bookstore::base

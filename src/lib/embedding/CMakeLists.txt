@@ -1,0 +1,42 @@
+# The tokeniser is pure text work, batching is pure too; the model links oneDNN.
+bookstore_library(NAME embedding_core LAYER 1
+  HDRS batching.h tokenizer/tokenizer.h tokenizer/unicode.h vector_cache.h tokenizer/vocabulary.h
+  SRCS batching.cc tokenizer/tokenizer.cc tokenizer/unicode.cc vector_cache.cc tokenizer/vocabulary.cc
+  DEPS base
+  EXTERNAL absl threads)
+
+bookstore_library(NAME embedding LAYER 2
+  HDRS bulk.h kernels/byte_kernels.h kernels/byte_linear.h loading/config_file.h encoder.h kernels/float_linear.h kernels/isa.h kernels/kernels.h
+       kernels/linear.h loading/manifest.h loading/mapped_file.h model.h loading/model_config.h loading/model_files.h loading/modules.h
+       kernels/panel_linear.h kernels/precision.h loading/safetensors.h tokenizer/tokenizer_config.h kernels/weight_arena.h
+  SRCS bulk.cc kernels/byte_kernels.cc kernels/byte_kernels_baseline.cc kernels/byte_linear.cc loading/config_file.cc encoder.cc
+       kernels/float_linear.cc kernels/isa.cc kernels/kernels.cc kernels/kernels_baseline.cc loading/mapped_file.cc model.cc
+       loading/model_config.cc loading/model_files.cc loading/modules.cc kernels/panel_linear.cc loading/safetensors.cc tokenizer/tokenizer_config.cc
+       kernels/weight_arena.cc
+  DEPS base json crypto embedding_core
+  EXTERNAL absl threads dnnl)
+
+# One source for every instruction set; which one runs is decided when the process starts.
+set(kernel_options -O3 -ffp-contract=fast)
+set_source_files_properties(kernels/kernels_baseline.cc kernels/byte_kernels_baseline.cc PROPERTIES
+  COMPILE_OPTIONS "${kernel_options}")
+if(CMAKE_SYSTEM_PROCESSOR MATCHES "x86_64|AMD64")
+  target_sources(embedding PRIVATE kernels/kernels_avx2.cc kernels/kernels_avx512.cc kernels/byte_kernels_avx2.cc
+    kernels/byte_kernels_avx512vnni.cc)
+  set_source_files_properties(kernels/kernels_avx2.cc kernels/byte_kernels_avx2.cc PROPERTIES
+    COMPILE_OPTIONS "${kernel_options};-mavx2;-mfma")
+  # GCC would move the products ahead of their sums and run out of registers.
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+    set_property(SOURCE kernels/byte_kernels_avx2.cc APPEND PROPERTY COMPILE_OPTIONS -fno-tree-ter)
+  endif()
+  set_source_files_properties(kernels/kernels_avx512.cc PROPERTIES
+    COMPILE_OPTIONS "${kernel_options};-mavx512f;-mfma")
+  set_source_files_properties(kernels/byte_kernels_avx512vnni.cc PROPERTIES
+    COMPILE_OPTIONS "${kernel_options};-mavx512f;-mavx512bw;-mavx512vnni;-mfma")
+endif()
+
+bookstore_test(NAME embedding_core_test LABELS fast pure DEPS embedding_core EXTERNAL rapidcheck
+  SRCS batching_test.cc tokenizer/tokenizer_test.cc vector_cache_test.cc)
+bookstore_test(NAME embedding_test DEPS embedding embedding_tiny_model EXTERNAL rapidcheck
+  SRCS bulk_test.cc kernels/byte_kernels_test.cc golden_test.cc kernels/kernels_test.cc kernels/linear_test.cc model_test.cc loading/modules_test.cc loading/safetensors_test.cc
+       tokenizer/tokenizer_config_test.cc tokenizer/tokenizer_golden_test.cc)

@@ -1,0 +1,106 @@
+#include "embedding/kernels/byte_kernels.h"
+
+#include <gtest/gtest.h>
+
+#include <cmath>
+#include <random>
+#include <vector>
+
+#include "embedding/kernels/isa.h"
+#include "tests/fakes/embedding/plain_product.h"
+
+namespace bookstore::embedding {
+namespace {
+
+std::vector<const ByteKernels*> runnable_byte_kernels() {
+  std::vector<const ByteKernels*> result = {&kBaselineByteKernels};
+#if defined(__x86_64__)
+  if (runs(Isa::kAvx2)) result.push_back(&kAvx2ByteKernels);
+  if (runs(Isa::kAvx512Vnni)) result.push_back(&kAvx512VnniByteKernels);
+#endif
+  return result;
+}
+
+// Scales of 1 and no bias, so that the product is the integer sum itself.
+TEST(ByteKernels, SumsAreExactAlsoOfTheLargestBytes) {
+  constexpr size_t kDepth = 48, kColumns = 112;
+  std::mt19937 engine(5);
+  for (const bool extreme : {false, true}) {
+    std::vector<int8_t> weight(kDepth * 2 * kBytePanel);  // [panel][depth / 4][column][4]
+    std::vector<int32_t> sums(kColumns);
+    const auto place = [](size_t k, size_t column) {
+      return (column / kBytePanel * kDepth + k / kByteGroup * kByteGroup) * kBytePanel +
+             column % kBytePanel * kByteGroup + k % kByteGroup;
+    };
+    for (size_t column = 0; column < kColumns; ++column) {
+      for (size_t k = 0; k < kDepth; ++k) {
+        const int value = extreme ? (column % 2 ? 127 : -127) : int(engine() % 255) - 127;
+        weight[place(k, column)] = static_cast<int8_t>(value);
+        sums[column] += value;
+      }
+    }
+    const std::vector<float> ones(kColumns, 1), zeros(kColumns, 0);
+    const ByteMatrix matrix{weight.data(), kDepth,       kColumns, ones.data(),
+                            sums.data(),   zeros.data(), nullptr,  0};
+    for (size_t rows = 1; rows <= 13; ++rows) {
+      std::vector<uint8_t> bytes(rows * kDepth);
+      for (uint8_t& byte : bytes) byte = extreme ? 255 : static_cast<uint8_t>(engine());
+      std::vector<float> scales(rows, 1), kept(rows);
+      std::vector<int32_t> zero(rows);
+      for (int32_t& value : zero) value = static_cast<int32_t>(engine() % 256);
+      for (const ByteKernels* kernels : runnable_byte_kernels()) {
+        std::vector<float> got((rows + 1) * kColumns, -7);
+        kernels->multiply({bytes.data(), scales.data(), zero.data(), kept.data()}, rows, matrix,
+                          After::kNothing, got.data());
+        for (size_t row = 0; row < rows; ++row) {
+          for (size_t column = 0; column < kColumns; ++column) {
+            int64_t wanted = 0;
+            for (size_t k = 0; k < kDepth; ++k) {
+              wanted += (bytes[row * kDepth + k] - zero[row]) * weight[place(k, column)];
+            }
+            ASSERT_EQ(got[row * kColumns + column], float(wanted)) << kernels->name << ' ' << rows;
+          }
+        }
+        for (size_t i = rows * kColumns; i < got.size(); ++i) ASSERT_EQ(got[i], -7);
+      }
+    }
+  }
+}
+
+TEST(ByteKernels, BytesAreWithinHalfAStepOfTheirNumbers) {
+  constexpr size_t kDepth = 64, kKept = 9;
+  const size_t kept_columns[] = {kKept};
+  std::vector<float> mask(kDepth, 1);
+  mask[kKept] = 0;
+  for (const ByteKernels* kernels : runnable_byte_kernels()) {
+    for (uint32_t seed = 0; seed < 300; ++seed) {
+      auto row = random_floats(kDepth, seed, std::pow(10.0f, float(seed % 9) - 4));
+      // All below 0, all above, all nothing, or as they come.
+      for (float& value : row) {
+        value = seed % 4 == 0 ? -std::abs(value) : seed % 4 == 1 ? std::abs(value) : value;
+        if (seed % 50 == 3) value = 0;
+      }
+      row[kKept] = 1e6f;
+      std::vector<uint8_t> bytes(kDepth);
+      float scale = -1, kept = -1;
+      int32_t zero = -1;
+      kernels->quantise(row.data(), 1, kDepth, {kept_columns, 1, mask.data()},
+                        {bytes.data(), &scale, &zero, &kept});
+      EXPECT_EQ(kept, row[kKept]);
+      EXPECT_EQ(bytes[kKept], zero) << "a kept column is 0 for the others";
+      ASSERT_TRUE(zero >= 0 && zero <= 255) << zero;
+      for (size_t i = 0; i < kDepth; ++i) {
+        if (i == kKept) continue;
+        // One step at the edge, where zero itself was rounded.
+        ASSERT_NEAR((bytes[i] - zero) * scale, row[i], scale * 1.001)
+            << kernels->name << ' ' << seed << ' ' << i;
+        if (bytes[i] != 0 && bytes[i] != 255) {
+          ASSERT_NEAR((bytes[i] - zero) * scale, row[i], scale * 0.501) << kernels->name;
+        }
+      }
+    }
+  }
+}
+
+}  // namespace
+}  // namespace bookstore::embedding

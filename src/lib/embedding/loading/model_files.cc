@@ -1,0 +1,157 @@
+#include "embedding/loading/model_files.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "base/bytes.h"
+#include "base/status.h"
+#include "crypto/hash.h"
+#include "embedding/loading/config_file.h"
+#include "embedding/tokenizer/tokenizer_config.h"
+#include "embedding/tokenizer/vocabulary.h"
+
+namespace bookstore::embedding {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr char kConfig[] = "config.json";
+constexpr char kModules[] = "modules.json";
+constexpr char kPooling[] = "pooling";
+constexpr char kVocabulary[] = "vocab.txt";
+constexpr char kTokenizer[] = "tokenizer.json";
+constexpr char kTokenizerConfig[] = "tokenizer_config.json";
+constexpr char kSentenceConfig[] = "sentence_bert_config.json";
+constexpr char kLibraryConfig[] = "config_sentence_transformers.json";
+
+// A prompt would be put before every text.
+absl::Status check_prompt(std::string_view library_config_json) {
+  if (library_config_json.empty()) return absl::OkStatus();
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto file,
+                             ConfigFile::parse(kLibraryConfig, library_config_json));
+  if (file.find("default_prompt_name") == nullptr) return absl::OkStatus();
+  return file.refuse("a default prompt is not supported");
+}
+
+// What a person sees in two files whose hashes differ, where we know what to look at.
+std::string describe(std::string_view name, std::string_view bytes, const Manifest& manifest) {
+  if (name == kConfig) {
+    const auto config = parse_model_config(bytes);
+    if (config.ok() && config->width != manifest.width) {
+      return absl::StrCat("its vectors are ", config->width, " wide instead of ", manifest.width);
+    }
+  }
+  if (name == kVocabulary) {
+    const auto vocabulary = Vocabulary::parse(bytes);
+    if (vocabulary.ok() && vocabulary->size() != manifest.vocabulary) {
+      return absl::StrCat("it has ", vocabulary->size(), " tokens instead of ",
+                          manifest.vocabulary);
+    }
+  }
+  return "";
+}
+
+}  // namespace
+
+absl::StatusOr<ModelFiles> ModelFiles::open(const fs::path& folder) {
+  Modules modules;
+  std::map<std::string, MappedFile, std::less<>> found;
+  if (fs::exists(folder / kModules)) {
+    BOOKSTORE_ASSIGN_OR_RETURN(auto file, MappedFile::open(folder / kModules));
+    BOOKSTORE_ASSIGN_OR_RETURN(modules, parse_modules(file.bytes()));
+    found.emplace(kModules, std::move(file));
+  }
+  ModelFiles files(folder, modules);
+  files.files_ = std::move(found);
+  const fs::path transformer = files.modules_.transformer_path;
+  BOOKSTORE_RETURN_IF_ERROR(files.add(kConfig, transformer / kConfig, true));
+  BOOKSTORE_RETURN_IF_ERROR(files.add(kTokenizer, transformer / kTokenizer, false));
+  BOOKSTORE_RETURN_IF_ERROR(
+      files.add(kVocabulary, transformer / kVocabulary, !files.has(kTokenizer)));
+  for (const char* name : {kTokenizerConfig, kSentenceConfig}) {
+    BOOKSTORE_RETURN_IF_ERROR(files.add(name, transformer / name, false));
+  }
+  BOOKSTORE_RETURN_IF_ERROR(files.add(kLibraryConfig, kLibraryConfig, false));
+  if (!modules.pooling_path.empty()) {
+    BOOKSTORE_RETURN_IF_ERROR(files.add(kPooling, fs::path(modules.pooling_path) / kConfig, true));
+  }
+  BOOKSTORE_RETURN_IF_ERROR(files.add(std::string(kWeights), transformer / kWeights, true));
+  return files;
+}
+
+absl::Status ModelFiles::add(const std::string& name, const fs::path& below, bool required) {
+  if (!required && !fs::exists(folder_ / below)) return absl::OkStatus();
+  BOOKSTORE_ASSIGN_OR_RETURN(auto file, MappedFile::open(folder_ / below));
+  files_.emplace(name, std::move(file));
+  return absl::OkStatus();
+}
+
+std::string_view ModelFiles::text(std::string_view name) const {
+  const auto found = files_.find(name);
+  return found == files_.end() ? std::string_view() : found->second.bytes();
+}
+
+absl::Status ModelFiles::check(const ManifestFile& wanted, const Manifest& manifest) const {
+  const auto wrong = [&](const std::string& how) {
+    return absl::FailedPreconditionError(absl::StrCat(
+        (folder_ / wanted.name).string(), " is not the file of ", base::absl_view(manifest.name),
+        ": ", how, "; put that model's own files there, or start with --own-model to use these"));
+  };
+  const auto found = files_.find(wanted.name);
+  if (found == files_.end()) return wrong("it is missing");
+  const std::string_view bytes = found->second.bytes();
+  const bool same_size = bytes.size() == wanted.bytes;
+  if (same_size && base::to_hex(crypto::sha256(bytes)) == wanted.sha256) return absl::OkStatus();
+  const std::string seen = describe(wanted.name, bytes, manifest);
+  if (!seen.empty()) return wrong(seen);
+  if (same_size) return wrong("its SHA-256 is another");
+  return wrong(absl::StrCat("it has ", bytes.size(), " bytes instead of ", wanted.bytes));
+}
+
+absl::Status ModelFiles::check(const Manifest& manifest) const {
+  for (const ManifestFile& wanted : manifest.files) {
+    BOOKSTORE_RETURN_IF_ERROR(check(wanted, manifest));
+  }
+  return absl::OkStatus();
+}
+
+std::string ModelFiles::digest() const {
+  crypto::Sha256 all;
+  for (const auto& [name, file] : files_) {
+    base::ByteWriter frame;  // so that no file's end can pass for another's beginning
+    frame.string(name);
+    frame.u64(file.bytes().size());
+    all.update(frame.bytes());
+    all.update(file.bytes());
+  }
+  return base::to_hex(all.finish());
+}
+
+absl::StatusOr<ModelConfig> ModelFiles::config() const {
+  BOOKSTORE_ASSIGN_OR_RETURN(auto config, parse_model_config(text(kConfig)));
+  config.unit_length = modules_.unit_length;
+  if (has(kPooling)) {
+    const std::string name = (fs::path(modules_.pooling_path) / kConfig).string();
+    BOOKSTORE_ASSIGN_OR_RETURN(config.pooling, parse_pooling(name, text(kPooling)));
+  }
+  return config;
+}
+
+absl::StatusOr<std::vector<std::string>> ModelFiles::tokens() const {
+  if (has(kTokenizer)) return parse_tokenizer_json(text(kTokenizer));
+  return split_vocabulary(text(kVocabulary));
+}
+
+absl::StatusOr<ModelFiles::Texts> ModelFiles::texts(const ModelConfig& config,
+                                                    size_t tokens_max) const {
+  BOOKSTORE_RETURN_IF_ERROR(check_prompt(text(kLibraryConfig)));
+  if (config.positions < 2) {
+    return absl::InvalidArgumentError("config.json: max_position_embeddings leaves no place");
+  }
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto said,
+                             parse_tokeniser_config(text(kTokenizerConfig), text(kSentenceConfig)));
+  return Texts{said.options, std::min(said.tokens_max.value_or(tokens_max), config.positions)};
+}
+
+}  // namespace bookstore::embedding

@@ -1,0 +1,78 @@
+#include "embedding/loading/modules.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace bookstore::embedding {
+namespace {
+
+using testing::HasSubstr;
+
+std::string chain(std::initializer_list<const char*> types) {
+  std::string json = "[";
+  for (const char* type : types) {
+    json += json.size() > 1 ? "," : "";
+    json += std::string(R"({"type":")") + type + R"(","path":"p"})";
+  }
+  return json + "]";
+}
+
+constexpr char kTransformer[] = "sentence_transformers.models.Transformer";
+constexpr char kPooling[] = "sentence_transformers.models.Pooling";
+constexpr char kNormalize[] = "sentence_transformers.models.Normalize";
+
+TEST(Modules, TheChainOfASentenceEncoder) {
+  const auto modules = parse_modules(chain({kTransformer, kPooling, kNormalize}));
+  ASSERT_TRUE(modules.ok()) << modules.status();
+  EXPECT_TRUE(modules->unit_length);
+  EXPECT_EQ(modules->transformer_path, "p");
+  EXPECT_FALSE(parse_modules(chain({kTransformer, kPooling}))->unit_length);
+  // The library moved its classes; the last part of the name stayed.
+  EXPECT_TRUE(parse_modules(chain({"sentence_transformers.base.modules.transformer.Transformer",
+                                   "sentence_transformers.sentence_transformer.modules.Pooling"}))
+                  .ok());
+}
+
+TEST(Modules, EveryOtherChainIsRefusedByName) {
+  const auto refusal = [](const std::string& json) {
+    const auto status = parse_modules(json).status();
+    EXPECT_EQ(status.code(), absl::StatusCode::kInvalidArgument) << json;
+    return std::string(status.message());
+  };
+  EXPECT_THAT(refusal(chain({kTransformer, kPooling, "sentence_transformers.models.Dense"})),
+              HasSubstr("modules.json: the module Dense is not supported as number 3"));
+  EXPECT_THAT(refusal(chain({kTransformer, kPooling, "my.own.Module"})),
+              HasSubstr("my.own.Module"));
+  EXPECT_THAT(refusal(chain({kTransformer})), HasSubstr("no Transformer with a Pooling"));
+  EXPECT_THAT(refusal(chain({kTransformer, kPooling, kNormalize, kNormalize})),
+              HasSubstr("number 4"));
+  EXPECT_THAT(refusal("{}"), HasSubstr("not a list"));
+  EXPECT_THAT(refusal("[{}]"), HasSubstr("without type or path"));
+  for (const char* path : {"../x", "/etc", "a/../../b"}) {
+    EXPECT_THAT(refusal(R"([{"type":"sentence_transformers.models.Transformer","path":")" +
+                        std::string(path) + "\"}]"),
+                HasSubstr("leaves the model's folder"));
+  }
+}
+
+TEST(Modules, PoolingInBothOfItsForms) {
+  const auto pooling = [](const char* json) {
+    return parse_pooling("1_Pooling/config.json", json);
+  };
+  EXPECT_EQ(*pooling(R"({"pooling_mode":"mean"})"), Pooling::kMean);
+  EXPECT_EQ(*pooling(R"({"pooling_mode":"cls"})"), Pooling::kCls);
+  EXPECT_EQ(*pooling(R"({"pooling_mode_mean_tokens":true,"pooling_mode_cls_token":false})"),
+            Pooling::kMean);
+  EXPECT_EQ(*pooling(R"({"pooling_mode_cls_token":true})"), Pooling::kCls);
+  for (const char* json :
+       {R"({"pooling_mode":"max"})", R"({"pooling_mode":["mean","cls"]})", "{}", "[]",
+        R"({"pooling_mode_mean_tokens":true,"pooling_mode_cls_token":true})",
+        R"({"pooling_mode_mean_tokens":true,"pooling_mode_lasttoken":true})",
+        R"({"pooling_mode_mean_tokens":1})"}) {
+    EXPECT_THAT(std::string(pooling(json).status().message()), HasSubstr("1_Pooling/config.json: "))
+        << json;
+  }
+}
+
+}  // namespace
+}  // namespace bookstore::embedding

@@ -1,0 +1,164 @@
+#include "embedding/model.h"
+
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "base/status.h"
+#include "embedding/encoder.h"
+#include "embedding/loading/model_config.h"
+#include "embedding/loading/model_files.h"
+
+namespace bookstore::embedding {
+namespace {
+
+// Part of the revision: counts the changes of tokenising, network or pooling that move vectors.
+constexpr int kPipelineVersion = 2;
+constexpr size_t kRevisionHashLength = 12;
+// Of a folder that says nothing of lengths.
+constexpr size_t kTokensMaxUnsaid = 256;
+
+absl::Status check_vocabulary(const Vocabulary& vocabulary, const ModelConfig& config) {
+  if (vocabulary.size() <= config.vocabulary) return absl::OkStatus();
+  return absl::InvalidArgumentError(absl::StrCat("the vocabulary has ", vocabulary.size(),
+                                                 " tokens, config.json says ", config.vocabulary));
+}
+
+// What no hash covers: the files beside the manifest's.
+absl::Status check_use(const ModelConfig& config, const ModelFiles::Texts& texts,
+                       const Manifest& manifest) {
+  const auto wrong = [&](const std::string& what) {
+    return absl::FailedPreconditionError(
+        absl::StrCat(base::absl_view(manifest.name), " is not used like this: ", what,
+                     "; take that setting back, or start with --own-model to use it"));
+  };
+  if (texts.tokens_max != manifest.tokens_max) {
+    return wrong(absl::StrCat("texts are cut to ", texts.tokens_max, " tokens instead of ",
+                              manifest.tokens_max));
+  }
+  if (texts.options != TokeniserOptions()) {
+    return wrong("tokenizer_config.json wants case, accents or Chinese treated in another way");
+  }
+  if (config.pooling != Pooling::kMean) return wrong("the pooling is not the mean");
+  if (!config.unit_length) return wrong("modules.json has no Normalize");
+  return absl::OkStatus();
+}
+
+}  // namespace
+
+struct Model::Impl {
+  Tokeniser tokeniser;
+  size_t tokens_max;
+  Encoder encoder;
+  std::string revision;
+
+  static absl::StatusOr<Model> make(const ModelConfig& config, const ModelFiles::Texts& texts,
+                                    ModelFiles files, Precision precision, std::string revision);
+};
+
+absl::StatusOr<Model> Model::Impl::make(const ModelConfig& config, const ModelFiles::Texts& texts,
+                                        ModelFiles files, Precision precision,
+                                        std::string revision) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto tokens, files.tokens());
+  BOOKSTORE_ASSIGN_OR_RETURN(auto vocabulary, Vocabulary::make(tokens));
+  BOOKSTORE_RETURN_IF_ERROR(check_vocabulary(vocabulary, config));
+  BOOKSTORE_ASSIGN_OR_RETURN(auto encoder, Encoder::make(config, precision, files.take_weights()));
+  if (precision != Precision::kFloat32) {
+    absl::StrAppend(&revision, "-", base::absl_view(to_string(precision)));
+  }
+  return Model(std::make_unique<const Impl>(Impl{Tokeniser(std::move(vocabulary), texts.options),
+                                                 texts.tokens_max, std::move(encoder),
+                                                 absl::StrCat(revision, ".", kPipelineVersion)}));
+}
+
+absl::StatusOr<Model> Model::load(const std::filesystem::path& folder, const Manifest& manifest,
+                                  Precision precision) {
+  BOOKSTORE_ASSIGN_OR_RETURN(auto files, ModelFiles::open(folder));
+  BOOKSTORE_RETURN_IF_ERROR(files.check(manifest));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto config, files.config());
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto texts, files.texts(config, manifest.tokens_max));
+  BOOKSTORE_RETURN_IF_ERROR(check_use(config, texts, manifest));
+  std::string revision(manifest.name);
+  for (const ManifestFile& file : manifest.files) {
+    if (file.name != ModelFiles::kWeights) continue;
+    absl::StrAppend(&revision, "-", base::absl_view(file.sha256.substr(0, kRevisionHashLength)));
+  }
+  return Impl::make(config, texts, std::move(files), precision, std::move(revision));
+}
+
+absl::StatusOr<Model> Model::load_unpinned(const std::filesystem::path& folder, VectorLength length,
+                                           Precision precision) {
+  BOOKSTORE_ASSIGN_OR_RETURN(auto files, ModelFiles::open(folder));
+  BOOKSTORE_ASSIGN_OR_RETURN(auto config, files.config());
+  if (length == VectorLength::kUnit) config.unit_length = true;
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto texts, files.texts(config, kTokensMaxUnsaid));
+  std::string revision = absl::StrCat("own-", files.digest().substr(0, kRevisionHashLength));
+  return Impl::make(config, texts, std::move(files), precision, std::move(revision));
+}
+
+Model::Model(std::unique_ptr<const Impl> impl) : impl_(std::move(impl)) {}
+Model::Model(Model&&) noexcept = default;
+Model& Model::operator=(Model&&) noexcept = default;
+Model::~Model() = default;
+
+std::vector<std::vector<float>> Model::encode(std::span<const std::string> texts,
+                                              SpecialTokens specials) const {
+  std::vector<std::vector<TokenId>> ids;
+  ids.reserve(texts.size());
+  for (const std::string& text : texts) ids.push_back(tokenise(text, specials));
+  return encode_ids(ids);
+}
+
+std::vector<float> Model::encode(const std::string& text, SpecialTokens specials) const {
+  return std::move(encode(std::span(&text, 1), specials).front());
+}
+
+std::vector<std::vector<float>> Model::encode_ids(
+    std::span<const std::vector<TokenId>> texts) const {
+  return impl_->encoder.encode(texts);
+}
+
+void Model::release_pages() const {
+  impl_->encoder.release_pages();
+}
+
+std::vector<TokenId> Model::tokenise(std::string_view text, SpecialTokens specials) const {
+  return impl_->tokeniser.encode(text, impl_->tokens_max, specials);
+}
+
+size_t Model::width() const {
+  return impl_->encoder.config().width;
+}
+size_t Model::tokens_max() const {
+  return impl_->tokens_max;
+}
+const Tokeniser& Model::tokeniser() const {
+  return impl_->tokeniser;
+}
+const std::string& Model::revision() const {
+  return impl_->revision;
+}
+double Model::linear_flops_per_token() const {
+  const ModelConfig& config = impl_->encoder.config();
+  const size_t weights = 4 * config.width * config.width + 2 * config.width * config.inner_width;
+  return 2.0 * static_cast<double>(config.layers * weights);
+}
+std::string Model::implementation() const {
+  return impl_->encoder.implementation();
+}
+
+absl::StatusOr<Model> load_chosen(const ModelChoice& choice) {
+  const auto precision = parse_precision(choice.precision);
+  if (!precision) {
+    return absl::InvalidArgumentError(
+        absl::StrCat("the precision is fp32 or int8, not '", choice.precision, "'"));
+  }
+  auto model = choice.own ? Model::load_unpinned(choice.folder, VectorLength::kUnit, *precision)
+                          : Model::load(choice.folder, kAllMiniLmL6V2, *precision);
+  if (!model.ok() || choice.revision.empty() || model->revision() == choice.revision) return model;
+  return absl::FailedPreconditionError(absl::StrCat(
+      "the model in ", choice.folder.string(), " is of revision ", model->revision(), ", not ",
+      choice.revision,
+      ": name the folder that has it, or the new revision to have all books embedded again"));
+}
+
+}  // namespace bookstore::embedding

@@ -1,0 +1,143 @@
+#include "embedding/tokenizer/tokenizer_config.h"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+
+#include "absl/strings/str_cat.h"
+#include "base/status.h"
+#include "embedding/loading/config_file.h"
+
+namespace bookstore::embedding {
+namespace {
+
+// More than any network has positions; beyond it a length means "no limit".
+constexpr double kLengthMax = 1 << 20;
+constexpr size_t kVocabularyMax = 1 << 20;
+constexpr std::array<std::string_view, 5> kSpecials = {"[PAD]", "[UNK]", "[CLS]", "[SEP]",
+                                                       "[MASK]"};
+
+bool is_bert_class(std::string_view name) {
+  return name == "BertTokenizer" || name == "BertTokenizerFast";
+}
+
+absl::StatusOr<std::optional<size_t>> read_length(const ConfigFile& file, const char* key) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto number, file.number(key));
+  if (!number || *number > kLengthMax) return std::nullopt;
+  if (*number < 2 || *number != std::floor(*number)) {
+    return file.refuse(absl::StrCat(key, " is not a whole number of at least 2"));
+  }
+  return static_cast<size_t>(*number);
+}
+
+// A special token is written as its text or as an object around it.
+absl::Status check_special_names(const ConfigFile& file) {
+  constexpr std::array<const char*, 5> kKeys = {"pad_token", "unk_token", "cls_token", "sep_token",
+                                                "mask_token"};
+  for (size_t i = 0; i < kKeys.size(); ++i) {
+    const json::Value* value = file.find(kKeys[i]);
+    if (value != nullptr && value->is_object()) value = value->get_object().if_contains("content");
+    if (value == nullptr) continue;
+    if (!value->is_string() || value->get_string() != kSpecials[i]) {
+      return file.refuse(absl::StrCat(kKeys[i], " is not ", base::absl_view(kSpecials[i])));
+    }
+  }
+  return absl::OkStatus();
+}
+
+absl::Status read_tokenizer_config(std::string_view text, TokeniserConfig& config) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto file, ConfigFile::parse("tokenizer_config.json", text));
+  if (!file.value().is_object()) return file.refuse("not an object");
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto name, file.string("tokenizer_class"));
+  if (name && !is_bert_class(*name)) {
+    return file.refuse(absl::StrCat("tokenizer_class ", *name, " is not BertTokenizer"));
+  }
+  BOOKSTORE_RETURN_IF_ERROR(check_special_names(file));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto lower, file.flag("do_lower_case"));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto strip, file.flag("strip_accents"));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto cjk, file.flag("tokenize_chinese_chars"));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto basic, file.flag("do_basic_tokenize"));
+  if (basic == false) return file.refuse("do_basic_tokenize false is not supported");
+  config.options.lowers_case = lower.value_or(true);
+  // Not said: accents go where capitals go.
+  config.options.strips_accents = strip.value_or(config.options.lowers_case);
+  config.options.spaces_cjk = cjk.value_or(true);
+  BOOKSTORE_ASSIGN_OR_RETURN(config.tokens_max, read_length(file, "model_max_length"));
+  return absl::OkStatus();
+}
+
+absl::Status read_sentence_config(std::string_view text, TokeniserConfig& config) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto file, ConfigFile::parse("sentence_bert_config.json", text));
+  if (!file.value().is_object()) return file.refuse("not an object");
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto lower, file.flag("do_lower_case"));
+  if (lower.value_or(false)) config.options.lowers_case = true;
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto length, read_length(file, "max_seq_length"));
+  if (length) config.tokens_max = length;
+  return absl::OkStatus();
+}
+
+absl::Status check_member(const ConfigFile& file, const json::Object& object, const char* key,
+                          const json::Value& wanted) {
+  const json::Value* value = object.if_contains(key);
+  if (value == nullptr || *value == wanted) return absl::OkStatus();
+  return file.refuse(absl::StrCat("model.", key, " is not ", json::write(wanted)));
+}
+
+absl::Status check_added_tokens(const ConfigFile& file) {
+  const json::Value* added = file.find("added_tokens");
+  if (added == nullptr) return absl::OkStatus();
+  if (!added->is_array()) return file.refuse("added_tokens is not a list");
+  for (const json::Value& token : added->get_array()) {
+    const json::Object* object = token.if_object();
+    const json::Value* content = object == nullptr ? nullptr : object->if_contains("content");
+    if (content == nullptr || !content->is_string()) {
+      return file.refuse("an added token is without content");
+    }
+    const std::string text(content->get_string());
+    if (std::find(kSpecials.begin(), kSpecials.end(), text) == kSpecials.end()) {
+      return file.refuse(absl::StrCat("the added token ", text, " is not one of BERT's five"));
+    }
+  }
+  return absl::OkStatus();
+}
+
+}  // namespace
+
+absl::StatusOr<TokeniserConfig> parse_tokeniser_config(std::string_view tokenizer_config_json,
+                                                       std::string_view sentence_bert_config_json) {
+  TokeniserConfig config;
+  if (!tokenizer_config_json.empty()) {
+    BOOKSTORE_RETURN_IF_ERROR(read_tokenizer_config(tokenizer_config_json, config));
+  }
+  if (!sentence_bert_config_json.empty()) {
+    BOOKSTORE_RETURN_IF_ERROR(read_sentence_config(sentence_bert_config_json, config));
+  }
+  return config;
+}
+
+absl::StatusOr<std::vector<std::string>> parse_tokenizer_json(std::string_view tokenizer_json) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto file, ConfigFile::parse("tokenizer.json", tokenizer_json));
+  const json::Value* model = file.find("model");
+  if (model == nullptr || !model->is_object()) return file.refuse("there is no model");
+  const json::Object& object = model->get_object();
+  BOOKSTORE_RETURN_IF_ERROR(check_member(file, object, "type", "WordPiece"));
+  BOOKSTORE_RETURN_IF_ERROR(check_member(file, object, "continuing_subword_prefix", "##"));
+  BOOKSTORE_RETURN_IF_ERROR(check_member(file, object, "max_input_chars_per_word", 100));
+  BOOKSTORE_RETURN_IF_ERROR(check_added_tokens(file));
+  const json::Value* vocabulary = object.if_contains("vocab");
+  if (vocabulary == nullptr || !vocabulary->is_object()) return file.refuse("there is no vocab");
+  const json::Object& entries = vocabulary->get_object();
+  if (entries.size() > kVocabularyMax) return file.refuse("the vocabulary is too large");
+  std::vector<std::string> tokens(entries.size());
+  for (const auto& entry : entries) {
+    const int64_t* id = entry.value().if_int64();
+    if (id == nullptr || *id < 0 || static_cast<size_t>(*id) >= tokens.size() ||
+        !tokens[static_cast<size_t>(*id)].empty()) {
+      return file.refuse("the ids of the vocabulary are not 0, 1, 2 … each once");
+    }
+    tokens[static_cast<size_t>(*id)] = std::string(entry.key());
+  }
+  return tokens;
+}
+
+}  // namespace bookstore::embedding

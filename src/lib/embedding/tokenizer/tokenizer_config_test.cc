@@ -1,0 +1,95 @@
+#include "embedding/tokenizer/tokenizer_config.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "absl/strings/str_cat.h"
+
+namespace bookstore::embedding {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+
+TokeniserOptions options(std::string_view tokenizer_config, std::string_view sentence_config = "") {
+  const auto config = parse_tokeniser_config(tokenizer_config, sentence_config);
+  EXPECT_TRUE(config.ok()) << config.status();
+  return config.ok() ? config->options : TokeniserOptions();
+}
+
+TEST(TokeniserConfig, WhatIsNotSaidIsAnUncasedBert) {
+  EXPECT_EQ(options(""), TokeniserOptions());
+  EXPECT_EQ(options("{}"), TokeniserOptions());
+  EXPECT_EQ(options(R"({"strip_accents":null,"tokenizer_class":"BertTokenizerFast"})"),
+            TokeniserOptions());
+}
+
+TEST(TokeniserConfig, AccentsGoWhereCapitalsGoUnlessSaidOtherwise) {
+  EXPECT_EQ(options(R"({"do_lower_case":false})"),
+            (TokeniserOptions{.strips_accents = false, .lowers_case = false}));
+  EXPECT_EQ(options(R"({"do_lower_case":false,"strip_accents":true})"),
+            (TokeniserOptions{.strips_accents = true, .lowers_case = false}));
+  EXPECT_EQ(options(R"({"strip_accents":false,"tokenize_chinese_chars":false})"),
+            (TokeniserOptions{.spaces_cjk = false, .strips_accents = false}));
+  // The library lowers before a tokeniser that would not, and leaves it its accents.
+  EXPECT_EQ(options(R"({"do_lower_case":false})", R"({"do_lower_case":true})"),
+            (TokeniserOptions{.strips_accents = false}));
+}
+
+TEST(TokeniserConfig, TheSentenceLengthGoesBeforeTheTokenisers) {
+  const auto length = [](std::string_view tokenizer_config, std::string_view sentence_config) {
+    return parse_tokeniser_config(tokenizer_config, sentence_config)->tokens_max;
+  };
+  EXPECT_EQ(length("", ""), std::nullopt);
+  EXPECT_EQ(length(R"({"model_max_length":512})", ""), 512u);
+  EXPECT_EQ(length(R"({"model_max_length":512})", R"({"max_seq_length":256})"), 256u);
+  EXPECT_EQ(length(R"({"model_max_length":512})", R"({"max_seq_length":null})"), 512u);
+  EXPECT_EQ(length(R"({"model_max_length":1000000000000000019884624838656})", ""), std::nullopt);
+}
+
+TEST(TokeniserConfig, AnotherTokeniserIsRefusedInOneSentence) {
+  for (const auto& [json, why] : std::initializer_list<std::pair<const char*, const char*>>{
+           {R"({"tokenizer_class":"MPNetTokenizer"})", "MPNetTokenizer is not BertTokenizer"},
+           {R"({"unk_token":"<unk>"})", "unk_token is not [UNK]"},
+           {R"({"cls_token":{"content":"<s>"}})", "cls_token is not [CLS]"},
+           {R"({"do_basic_tokenize":false})", "do_basic_tokenize"},
+           {R"({"do_lower_case":"yes"})", "do_lower_case is neither true nor false"},
+           {R"({"model_max_length":1})", "model_max_length is not a whole number"},
+           {"[]", "not an object"},
+           {"{", "tokenizer_config.json: "}}) {
+    const auto status = parse_tokeniser_config(json, "").status();
+    EXPECT_EQ(status.code(), absl::StatusCode::kInvalidArgument) << json;
+    EXPECT_THAT(std::string(status.message()), HasSubstr(why)) << json;
+  }
+  EXPECT_FALSE(parse_tokeniser_config("", R"({"max_seq_length":2.5})").ok());
+}
+
+std::string tokenizer_json(std::string_view vocabulary, std::string_view more = "") {
+  return absl::StrCat(R"({"added_tokens":[{"id":0,"content":"[PAD]"}],"model":{"type":"WordPiece")",
+                      std::string(more), R"(,"vocab":)", std::string(vocabulary), "}}");
+}
+
+TEST(TokenizerJson, TokensLieAtTheirIds) {
+  const auto tokens = parse_tokenizer_json(
+      tokenizer_json(R"({"b":1,"a":0,"\u00e9":2})", R"(,"max_input_chars_per_word":100)"));
+  ASSERT_TRUE(tokens.ok()) << tokens.status();
+  EXPECT_THAT(*tokens, ElementsAre("a", "b", "é"));
+}
+
+TEST(TokenizerJson, RefusesWhatIsNoBert) {
+  for (const std::string& json :
+       {tokenizer_json(R"({"a":1})"), tokenizer_json(R"({"a":0,"b":0})"),
+        tokenizer_json(R"({"a":-1})"), tokenizer_json(R"({"a":0.5})"), tokenizer_json("[]"),
+        tokenizer_json(R"({"a":0})", R"(,"continuing_subword_prefix":"@@")"),
+        tokenizer_json(R"({"a":0})", R"(,"max_input_chars_per_word":50)"),
+        std::string(R"({"model":{"type":"BPE","vocab":{}}})"), std::string("{}"),
+        std::string(R"({"added_tokens":[{"content":"[NEW]"}],"model":{"vocab":{"a":0}}})"),
+        std::string(R"({"added_tokens":[7],"model":{"vocab":{"a":0}}})")}) {
+    const auto status = parse_tokenizer_json(json).status();
+    EXPECT_EQ(status.code(), absl::StatusCode::kInvalidArgument) << json;
+    EXPECT_THAT(std::string(status.message()), HasSubstr("tokenizer.json: ")) << json;
+  }
+}
+
+}  // namespace
+}  // namespace bookstore::embedding

@@ -1,0 +1,60 @@
+#include <gtest/gtest.h>
+
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
+#include <set>
+#include <string>
+
+#include "embedding/loading/model_files.h"
+#include "embedding/tokenizer/tokenizer.h"
+#include "json/json.h"
+
+namespace bookstore::embedding {
+namespace {
+
+namespace fs = std::filesystem;
+
+std::vector<TokenId> read_ids(const json::Value& value) {
+  std::vector<TokenId> ids;
+  for (const auto& id : value.get_array()) ids.push_back(id.to_number<TokenId>());
+  return ids;
+}
+
+// testdata/tokeniser_cases.jsonl: texts that tokenisers get wrong, with the ids that the tokenizers
+// library gives for all-MiniLM-L6-v2 ("ids_as_text" where special tokens as text give others). Made
+// by tools/reference_tokenizer.py --cases, which fills the ids in.
+TEST(TokeniserGolden, EveryCaseHasTheIdsOfTheReference) {
+  const char* folder = std::getenv("BOOKSTORE_MODEL_DIR");
+  if (folder == nullptr) GTEST_SKIP() << "no vocabulary: BOOKSTORE_MODEL_DIR is not set";
+  const auto files = ModelFiles::open(folder);
+  ASSERT_TRUE(files.ok()) << files.status();
+  ASSERT_TRUE(files->check(kAllMiniLmL6V2).ok()) << "another model has other ids";
+  const auto tokens = files->tokens();
+  ASSERT_TRUE(tokens.ok()) << tokens.status();
+  const Tokeniser tokeniser(*Vocabulary::make(*tokens));
+
+  std::ifstream file(fs::path(BOOKSTORE_SOURCE_DIR) /
+                     "src/lib/embedding/testdata/tokenizer_cases.jsonl");
+  size_t cases = 0;
+  std::set<std::string> reasons;
+  for (std::string line; std::getline(file, line); ++cases) {
+    const auto value = json::parse(line);
+    ASSERT_TRUE(value.ok()) << value.status() << ": " << line;
+    const json::Object& object = value->get_object();
+    const std::string text(object.at("text").get_string());
+    const std::string why(object.at("why").get_string());
+    reasons.insert(why);
+    EXPECT_EQ(tokeniser.encode(text, 256, SpecialTokens::kAsIds), read_ids(object.at("ids")))
+        << why << ": " << line;
+    const auto* as_text = object.if_contains("ids_as_text");
+    EXPECT_EQ(tokeniser.encode(text, 256, SpecialTokens::kAsText),
+              read_ids(as_text == nullptr ? object.at("ids") : *as_text))
+        << why << ": " << line;
+  }
+  EXPECT_GE(cases, 250u);
+  EXPECT_GE(reasons.size(), 30u);
+}
+
+}  // namespace
+}  // namespace bookstore::embedding

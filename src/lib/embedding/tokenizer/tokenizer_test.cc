@@ -1,0 +1,208 @@
+#include "embedding/tokenizer/tokenizer.h"
+
+#include <gtest/gtest.h>
+#include <rapidcheck/gtest.h>
+
+#include <string>
+
+#include "base/text/utf8.h"
+#include "embedding/tokenizer/unicode.h"
+
+namespace bookstore::embedding {
+namespace {
+
+// A vocabulary small enough to read; ids are line numbers from 0.
+Vocabulary small_vocabulary() {
+  std::string text;
+  for (const char* token :
+       {"[PAD]", "[UNK]",    "[CLS]", "[SEP]", "[MASK]", "a",     "book",    "shop",
+        "##s",   "##shop",   "##e",   "##é",   "e",      "etude", "strasse", "straße",
+        "i",     "istanbul", "!",     ".",     "中",     "文",    "ᄒ",      "##ᅡ",
+        "##ᆫ",   "я",        "σ",     "##σ",   "##a"}) {
+    text += token;
+    text += '\n';
+  }
+  auto vocabulary = Vocabulary::parse(text);
+  EXPECT_TRUE(vocabulary.ok()) << vocabulary.status();
+  return std::move(*vocabulary);
+}
+
+enum Id : TokenId { kPad, kUnk, kCls, kSep, kMask, kA, kBook, kShop, kS, kShopPart };
+
+class TokeniserTest : public testing::Test {
+ protected:
+  std::vector<TokenId> ids(std::string_view text, size_t length_max = 256) const {
+    return tokeniser_.encode(text, length_max, SpecialTokens::kAsIds);
+  }
+  std::vector<TokenId> ids_of_user_text(std::string_view text) const {
+    return tokeniser_.encode(text, 256, SpecialTokens::kAsText);
+  }
+  // The same token ids as a sentence of known words.
+  void expect_same(std::string_view a, std::string_view b) const { EXPECT_EQ(ids(a), ids(b)) << a; }
+
+  const Tokeniser tokeniser_{small_vocabulary()};
+};
+
+TEST_F(TokeniserTest, TheLongestPieceWinsAndTheRestContinuesTheWord) {
+  EXPECT_EQ(ids("bookshop"), (std::vector<TokenId>{kCls, kBook, kShopPart, kSep}));
+  EXPECT_EQ(ids("book shops"), (std::vector<TokenId>{kCls, kBook, kShop, kS, kSep}));
+  EXPECT_EQ(ids(""), (std::vector<TokenId>{kCls, kSep}));
+}
+
+TEST_F(TokeniserTest, AWordWithOneUnknownPartIsOneUnknown) {
+  EXPECT_EQ(ids("bookx a"), (std::vector<TokenId>{kCls, kUnk, kA, kSep}));
+}
+
+TEST_F(TokeniserTest, AWordOfMoreThanAHundredCharactersIsUnknown) {
+  EXPECT_EQ(ids(std::string(100, 'a')).size(), 102u);
+  EXPECT_EQ(ids(std::string(101, 'a')), (std::vector<TokenId>{kCls, kUnk, kSep}));
+  // Counted after accents are gone.
+  std::string accented;
+  for (int i = 0; i < 100; ++i) accented += "a\u0301";
+  EXPECT_EQ(ids(accented).size(), 102u);
+}
+
+TEST_F(TokeniserTest, SpecialTokensAreCutOutOfTheRawText) {
+  EXPECT_EQ(ids("[MASK]book"), (std::vector<TokenId>{kCls, kMask, kBook, kSep}));
+  EXPECT_EQ(ids("a[SEP][PAD]a"), (std::vector<TokenId>{kCls, kA, kSep, kPad, kA, kSep}));
+  EXPECT_EQ(ids("[mask]"), (std::vector<TokenId>{kCls, kUnk, kUnk, kUnk, kSep}));
+}
+
+TEST_F(TokeniserTest, InUserTextSpecialTokensAreText) {
+  EXPECT_EQ(ids_of_user_text("a[SEP]book"), ids("a [ SEP ] book"));
+  EXPECT_EQ(ids_of_user_text("[CLS]"), (std::vector<TokenId>{kCls, kUnk, kUnk, kUnk, kSep}));
+  EXPECT_EQ(ids_of_user_text("a book"), ids("a book"));
+}
+
+TEST_F(TokeniserTest, ACasedModelKeepsCaseAndAccents) {
+  const auto vocabulary =
+      Vocabulary::parse("[PAD]\n[UNK]\n[CLS]\n[SEP]\n[MASK]\nA\né\ni\u0307\na\n");
+  const auto encode = [&](std::string_view text, TokeniserOptions options) {
+    return Tokeniser(*vocabulary, options).encode(text, 16, SpecialTokens::kAsText).at(1);
+  };
+  const TokeniserOptions cased = {.strips_accents = false, .lowers_case = false};
+  EXPECT_EQ(encode("A", cased), 5);
+  EXPECT_EQ(encode("é", cased), 6);
+  EXPECT_EQ(encode("e\u0301", cased), kUnk);  // nothing composes
+  EXPECT_EQ(encode("A", {.strips_accents = false}), 8);
+  // The one capital whose lower case is two code points.
+  EXPECT_EQ(encode("\u0130", {.strips_accents = false}), 7);
+  EXPECT_EQ(encode("\u0130", {.strips_accents = false, .lowers_case = false}), kUnk);
+}
+
+TEST_F(TokeniserTest, CjkIsSpacedOnlyWhereTheModelWantsIt) {
+  const Tokeniser joining(small_vocabulary(), {.spaces_cjk = false});
+  EXPECT_EQ(ids("中文").size(), 4u);
+  EXPECT_EQ(joining.encode("中文", 16, SpecialTokens::kAsText),
+            (std::vector<TokenId>{kCls, kUnk, kSep}));
+}
+
+TEST_F(TokeniserTest, AccentsCaseAndCompositionDoNotMatter) {
+  expect_same("\u00C9tude", "etude");
+  expect_same("E\u0301TUDE", "etude");
+  expect_same("\u0130stanbul", "istanbul");  // I with dot: a mark, then lower case
+  expect_same("STRASSE", "strasse");
+  EXPECT_NE(ids("straße"), ids("strasse"));     // sharp s is a letter of its own
+  expect_same("\uD55C", "\u1112\u1161\u11AB");  // a Hangul syllable is its jamo
+  expect_same("\u03A3\u03A3", "\u03C3\u03C3");  // no final sigma
+}
+
+TEST_F(TokeniserTest, InvisibleCharactersJoinAndSpacesSplit) {
+  expect_same("bo\u00ADok", "book");  // soft hyphen
+  expect_same("bo\u200D\uFEFFok", "book");
+  expect_same(std::string_view("bo\0ok", 5), "book");
+  expect_same("a\u3000a\u2028a\ta", "a a a a");
+  expect_same("bo\xFFok", "book");  // not UTF-8
+}
+
+TEST_F(TokeniserTest, PunctuationAndCjkStandAlone) {
+  expect_same("a!a.", "a ! a .");
+  expect_same("a中文a", "a 中 文 a");
+}
+
+TEST_F(TokeniserTest, CutToTheLengthWithBothEnds) {
+  EXPECT_EQ(ids("a a a a", 4), (std::vector<TokenId>{kCls, kA, kA, kSep}));
+  EXPECT_EQ(ids("bookshop", 3), (std::vector<TokenId>{kCls, kBook, kSep}));
+  EXPECT_EQ(ids("a", 2), (std::vector<TokenId>{kCls, kSep}));
+}
+
+TEST(Vocabulary, RefusesWhatCannotBeAVocabulary) {
+  const std::string specials = "[PAD]\n[UNK]\n[CLS]\n[SEP]\n[MASK]\n";
+  EXPECT_TRUE(Vocabulary::parse(specials).ok());
+  EXPECT_FALSE(Vocabulary::parse("").ok());
+  EXPECT_FALSE(Vocabulary::parse("[PAD]\n[UNK]\n[CLS]\n[SEP]\n").ok());
+  EXPECT_FALSE(Vocabulary::parse(specials + "a\n\nb\n").ok());
+  EXPECT_FALSE(Vocabulary::parse(specials + "a\nb\na\n").ok());
+  EXPECT_TRUE(Vocabulary::parse(specials + "a\n##a").ok());
+  EXPECT_EQ(Vocabulary::parse("[PAD]\r\n[UNK]\r\n[CLS]\r\n[SEP]\r\n[MASK]\r\n")->size(), 5u);
+}
+
+RC_GTEST_PROP(Unicode, AnyBytesDecodeAndOnlyGoodOnesSurvive, (const std::string& bytes)) {
+  const std::u32string text = base::utf8::decode(bytes);
+  RC_ASSERT(text.size() <= bytes.size());
+  std::string again;
+  for (const char32_t c : text) base::utf8::append(c, again);
+  RC_ASSERT(base::utf8::decode(again) == text);
+}
+
+RC_GTEST_PROP(Unicode, DecomposingTwiceChangesNothing, ()) {
+  std::u32string text;
+  // Mostly letters with marks, where order and composition matter.
+  const auto code_point = rc::gen::oneOf(
+      rc::gen::inRange<uint32_t>(0x41, 0x250), rc::gen::inRange<uint32_t>(0x300, 0x370),
+      rc::gen::inRange<uint32_t>(0x1E00, 0x2000), rc::gen::inRange<uint32_t>(0xAC00, 0xD7B0),
+      rc::gen::inRange<uint32_t>(0x1D100, 0x1D200));
+  for (const auto c : *rc::gen::container<std::vector<uint32_t>>(code_point)) text.push_back(c);
+  decompose(text);
+  std::u32string again = text;
+  decompose(again);
+  RC_ASSERT(again == text);
+}
+
+// Whatever people write: it stays between one [CLS] and one [SEP] and holds no mask.
+RC_GTEST_PROP(Tokeniser, UserTextNeverEndsOrMasksItself, ()) {
+  static const Tokeniser tokeniser(small_vocabulary());
+  const auto parts = *rc::gen::container<std::vector<std::string>>(rc::gen::element<std::string>(
+      "[SEP]", "[CLS]", "[MASK]", "[PAD]", "[", "]", "SEP", "[SE\u00ADP]", "a", " ", "book"));
+  std::string text;
+  for (const std::string& part : parts) text += part;
+  const auto ids = tokeniser.encode(text, 256, SpecialTokens::kAsText);
+  for (const TokenId special : {kPad, kCls, kSep, kMask}) {
+    RC_ASSERT(std::count(ids.begin() + 1, ids.end() - 1, special) == 0);
+  }
+}
+
+// What is dropped leaves no trace, so it also makes no difference which way through the code, the
+// one for ASCII or the one for everything, a text takes.
+RC_GTEST_PROP(Tokeniser, AnInvisibleCharacterAnywhereChangesNothing, ()) {
+  const auto options = *rc::gen::element(
+      TokeniserOptions{}, TokeniserOptions{.strips_accents = false, .lowers_case = false});
+  const Tokeniser tokeniser(small_vocabulary(), options);
+  const auto parts = *rc::gen::container<std::vector<std::string>>(rc::gen::oneOf(
+      rc::gen::map(rc::gen::arbitrary<char>(), [](char c) { return std::string(1, c & 0x7F); }),
+      rc::gen::element<std::string>("book", "Shop", "s", " ", "a", ".", "\u00E9", "e\u0301\u0323",
+                                    "\u4E2D", "\u3000", "[SEP]")));
+  std::string plain, interrupted;
+  for (const std::string& part : parts) {
+    plain += part;
+    interrupted += part + *rc::gen::element<std::string>("", "\u200B", "\uFEFF");
+  }
+  const auto length = *rc::gen::inRange<size_t>(2, 40);
+  RC_ASSERT(tokeniser.encode(plain, length, SpecialTokens::kAsText) ==
+            tokeniser.encode(interrupted, length, SpecialTokens::kAsText));
+}
+
+RC_GTEST_PROP(Tokeniser, AShorterLimitGivesABeginningOfTheLonger, (const std::string& text)) {
+  static const Tokeniser tokeniser(small_vocabulary());
+  const auto specials = *rc::gen::element(SpecialTokens::kAsText, SpecialTokens::kAsIds);
+  const auto whole = tokeniser.encode(text, 256, specials);
+  const auto length = *rc::gen::inRange<size_t>(2, 20);
+  auto part = tokeniser.encode(text, length, specials);
+  RC_ASSERT(part.size() == std::min(length, whole.size()));
+  RC_ASSERT(part.back() == kSep);
+  part.pop_back();
+  RC_ASSERT(std::equal(part.begin(), part.end(), whole.begin()));
+}
+
+}  // namespace
+}  // namespace bookstore::embedding

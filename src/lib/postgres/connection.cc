@@ -1,0 +1,410 @@
+#include "postgres/connection.h"
+
+#include <libpq-fe.h>
+#include <poll.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <chrono>
+#include <optional>
+
+#include "absl/strings/str_cat.h"
+#include "base/bytes.h"
+#include "base/check.h"
+#include "base/concurrency/worker_pool.h"
+#include "base/status.h"
+#include "postgres/connect.h"
+#include "postgres/statement_watch.h"
+#include "telemetry/throttle.h"
+
+namespace bookstore::postgres {
+namespace {
+
+// How long a cancelled statement may still answer before its connection is given up.
+constexpr base::DurationMs kCancelGraceMs = 500;
+constexpr size_t kCancelsMax = 8;                         // under way at once
+constexpr std::chrono::milliseconds kCancelArrives(100);  // after the answer
+constexpr char kReadOnlyState[] = "25006";
+constexpr base::DurationMs kUnreplicatedEveryMs = 5'000;
+
+struct ClearResult {
+  void operator()(PGresult* result) const { PQclear(result); }
+};
+using OwnedResult = std::unique_ptr<PGresult, ClearResult>;
+
+std::string_view field(const PGresult* result, int code) {
+  const char* text = PQresultErrorField(result, code);
+  return text == nullptr ? std::string_view() : text;
+}
+
+// Who waits for the synchronous standby and is told to wait no longer hears that the commit is
+// done, and this beside it: it is done on that server, and lost if the standby takes over now. The
+// text is translated, the place in the server's source is not; whoever changed the source kept the
+// text.
+bool tells_of_no_standby(const PGresult* notice) {
+  return field(notice, PG_DIAG_SOURCE_FUNCTION) == "SyncRepWaitForLSN" ||
+         field(notice, PG_DIAG_MESSAGE_PRIMARY).find("wait for synchronous replication") !=
+             std::string_view::npos;
+}
+
+absl::Status error_of(const PGresult* result) {
+  if (field(result, PG_DIAG_SQLSTATE).empty()) {
+    return make_status("", one_line(PQresultErrorMessage(result)), "");
+  }
+  return make_status(field(result, PG_DIAG_SQLSTATE), field(result, PG_DIAG_MESSAGE_PRIMARY),
+                     field(result, PG_DIAG_CONSTRAINT_NAME));
+}
+
+// Keeps the payloads, which base::annotate does not.
+absl::Status with_statement_number(const absl::Status& status, size_t number) {
+  absl::Status out = base::annotate(status, absl::StrCat("statement ", number, " of the batch"));
+  status.ForEachPayload(
+      [&](absl::string_view url, const absl::Cord& value) { out.SetPayload(url, value); });
+  return out;
+}
+
+// Empty mask: the time is over. Interrupted waits are taken up again.
+short poll_socket(int fd, short events, const base::Clock& clock, base::Deadline deadline) {
+  pollfd entry{.fd = fd, .events = events, .revents = 0};
+  while (true) {
+    const base::DurationMs wait_ms =
+        std::min<base::DurationMs>(deadline.remaining_ms(clock), 60'000);
+    const int ready = poll(&entry, 1, static_cast<int>(wait_ms));
+    if (ready > 0) return entry.revents;
+    if (ready == 0 && deadline.passed(clock)) return 0;
+    if (ready < 0 && errno != EINTR) return POLLERR;
+  }
+}
+
+}  // namespace
+
+// One statement's wait: `deadline` moves once, when the cancel request has gone out.
+struct Connection::Waiting {
+  base::Deadline deadline;
+  bool canceled = false;
+};
+
+Connection::Connection(pg_conn* connection, const base::Clock& clock)
+    : connection_(connection), clock_(clock) {}
+
+Connection::~Connection() {
+  PQfinish(connection_);
+}
+
+absl::StatusOr<std::unique_ptr<Connection>> Connection::open(const std::string& conninfo,
+                                                             const base::Clock& clock,
+                                                             base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(PGconn * connected, connect_to_primary(conninfo, clock, deadline));
+  std::unique_ptr<Connection> self(new Connection(connected, clock));
+  BOOKSTORE_RETURN_IF_ERROR(self->start_session(deadline));
+  return self;
+}
+
+absl::Status Connection::start_session(base::Deadline deadline) {
+  // Notices ("relation already exists, skipping") are for people at a prompt, but for one.
+  PQsetNoticeReceiver(
+      connection_,
+      [](void* self, const PGresult* notice) {
+        if (tells_of_no_standby(notice)) static_cast<Connection*>(self)->unreplicated_ = true;
+      },
+      this);
+  if (PQsetnonblocking(connection_, 1) != 0) {
+    return mark_broken(absl::UnavailableError("database: socket refused non-blocking mode"));
+  }
+  // Plans are kept as long as the connection, and many are made while a table is young and small:
+  // one that scans then would scan for ever. Every statement of ours that matters has its index, so
+  // plans are made once, for any value, and scan only where there is none. A forbidden scan looks
+  // so dear that it would be compiled first: not that either.
+  return run(
+      absl::StrCat(
+          "SET plan_cache_mode = force_generic_plan; SET enable_seqscan = off; SET jit = off; "
+          "SET statement_timeout = ",
+          kServerTimeoutMs, "; SET idle_in_transaction_session_timeout = ", kSilentTransactionMs,
+          "; SET bytea_output = 'hex'; SET timezone = 'UTC'"),
+      deadline);
+}
+
+bool Connection::in_transaction() const {
+  const PGTransactionStatusType state = PQtransactionStatus(connection_);
+  return state == PQTRANS_INTRANS || state == PQTRANS_INERROR;
+}
+
+bool Connection::in_failed_transaction() const {
+  return PQtransactionStatus(connection_) == PQTRANS_INERROR;
+}
+
+std::string Connection::server() const {
+  return absl::StrCat(PQhost(connection_), ":", PQport(connection_));
+}
+
+bool Connection::alive() {
+  if (broken_) return false;
+  // A closing server sends its reason first: read until nothing or the end is there.
+  pollfd entry{.fd = PQsocket(connection_), .events = POLLIN, .revents = 0};
+  while (!broken_ && poll(&entry, 1, 0) > 0) {
+    if (PQconsumeInput(connection_) == 0) broken_ = true;
+  }
+  if (PQstatus(connection_) != CONNECTION_OK) broken_ = true;
+  return !broken_;
+}
+
+absl::Status Connection::mark_broken(absl::Status why) {
+  broken_ = true;
+  return why;
+}
+
+// Best effort: the grace period decides. libpq waits without a deadline until the server has taken
+// the request, so that a server which stands still would hold us up, too: threads of their own
+// wait. Whoever finds none free leaves the statement to the server's own timeout.
+void Connection::request_cancel() {
+  static auto* const threads = new base::WorkerPool("cancel", kCancelsMax, 0);  // till the end
+  const std::shared_ptr<PGcancel> cancel(PQgetCancel(connection_), [](PGcancel* request) {
+    if (request != nullptr) PQfreeCancel(request);
+  });
+  if (cancel == nullptr) return;
+  const auto arrived = std::make_shared<std::promise<void>>();
+  const bool taken = threads->try_submit([cancel, arrived] {
+    char ignored[256];
+    PQcancel(cancel.get(), ignored, sizeof ignored);
+    arrived->set_value();
+  });
+  if (taken) cancel_arrived_ = arrived->get_future();
+}
+
+// After each command: what it has to say besides its results.
+absl::Status Connection::end_command(absl::Status status) {
+  // A request to cancel this one that is still on its way would end the next.
+  if (cancel_arrived_.valid() &&
+      std::exchange(cancel_arrived_, {}).wait_for(kCancelArrives) != std::future_status::ready) {
+    broken_ = true;
+  }
+  // The server has become somebody's standby, or was told to write no more: the next session finds
+  // the one that does.
+  if (sqlstate(status) == kReadOnlyState) broken_ = true;
+  if (std::exchange(unreplicated_, false) && status.ok()) {
+    telemetry::Throttle("commit_not_replicated", "", kUnreplicatedEveryMs)
+        .log(telemetry::Level::kWarning);
+    return mark_broken(not_replicated());
+  }
+  return status;
+}
+
+absl::Status Connection::wait_readable(Waiting& waiting) {
+  while (true) {
+    const int unsent = PQflush(connection_);
+    if (unsent < 0) return mark_broken(make_status("", connection_message(connection_), ""));
+    const short wanted = static_cast<short>(POLLIN | (unsent > 0 ? POLLOUT : 0));
+    const short ready = poll_socket(PQsocket(connection_), wanted, clock_, waiting.deadline);
+    if (ready == 0) {
+      if (waiting.canceled) {
+        return mark_broken(absl::DeadlineExceededError("database: no answer within the deadline"));
+      }
+      waiting.canceled = true;
+      request_cancel();
+      waiting.deadline = base::Deadline::after(clock_, kCancelGraceMs);
+      continue;
+    }
+    if ((ready & (POLLIN | POLLERR | POLLHUP)) != 0) {
+      PQconsumeInput(connection_);  // on failure PQgetResult gives the error
+      return absl::OkStatus();
+    }
+  }
+}
+
+// The next PGresult of the running command, owned by the caller; null ends the command.
+absl::StatusOr<pg_result*> Connection::next_result(Waiting& waiting) {
+  PQflush(connection_);
+  while (PQisBusy(connection_) != 0) {
+    BOOKSTORE_RETURN_IF_ERROR(wait_readable(waiting));
+    if (PQstatus(connection_) == CONNECTION_BAD) break;
+  }
+  return PQgetResult(connection_);
+}
+
+absl::StatusOr<Result> Connection::query(const Statement& statement, std::vector<Param> params,
+                                         base::Deadline deadline) {
+  const Item item{statement.sql, std::move(params)};
+  auto results = pipeline(std::span(&item, 1), deadline);
+  if (!results.ok()) return results.status();
+  return std::move(results->front());
+}
+
+absl::Status Connection::send_opening(base::Deadline deadline) {
+  return opening_.empty() ? absl::OkStatus() : pipeline({}, deadline).status();
+}
+
+absl::Status Connection::run(const std::string& sql, base::Deadline deadline) {
+  BOOKSTORE_RETURN_IF_ERROR(send_opening(deadline));
+  if (broken_) return absl::UnavailableError("database: the connection is broken");
+  if (PQsendQuery(connection_, sql.c_str()) == 0) {
+    return mark_broken(make_status("", connection_message(connection_), ""));
+  }
+  Waiting waiting{deadline};
+  return finish_command(waiting);
+}
+
+// Reads the command's results to their end; the first error.
+absl::Status Connection::finish_command(Waiting& waiting) {
+  absl::Status first;
+  while (true) {
+    BOOKSTORE_ASSIGN_OR_RETURN(PGresult * raw, next_result(waiting));
+    if (raw == nullptr) break;
+    const OwnedResult result(raw);
+    if (PQresultStatus(raw) == PGRES_FATAL_ERROR && first.ok()) first = error_of(raw);
+  }
+  if (PQstatus(connection_) == CONNECTION_BAD) {
+    broken_ = true;
+    if (first.ok()) first = make_status("", connection_message(connection_), "");
+  }
+  return end_command(std::move(first));
+}
+
+absl::Status Connection::put_copy_data(std::string_view data, Waiting& waiting) {
+  constexpr size_t kPieceBytes = 256 * 1024;
+  while (!data.empty()) {
+    const std::string_view piece = data.substr(0, kPieceBytes);
+    const int put = PQputCopyData(connection_, piece.data(), static_cast<int>(piece.size()));
+    if (put < 0) return mark_broken(make_status("", connection_message(connection_), ""));
+    if (put > 0) data.remove_prefix(piece.size());
+    // What is queued goes out before more is: a slow server must not fill our memory.
+    for (int unsent = PQflush(connection_); unsent != 0; unsent = PQflush(connection_)) {
+      if (unsent < 0) return mark_broken(make_status("", connection_message(connection_), ""));
+      if (poll_socket(PQsocket(connection_), POLLIN | POLLOUT, clock_, waiting.deadline) == 0)
+        return mark_broken(absl::DeadlineExceededError("database: COPY not taken in time"));
+      PQconsumeInput(connection_);
+    }
+  }
+  return absl::OkStatus();
+}
+
+absl::Status Connection::copy_in(const std::string& sql, std::string_view data,
+                                 base::Deadline deadline) {
+  BOOKSTORE_RETURN_IF_ERROR(send_opening(deadline));
+  if (broken_) return absl::UnavailableError("database: the connection is broken");
+  if (PQsendQuery(connection_, sql.c_str()) == 0) {
+    return mark_broken(make_status("", connection_message(connection_), ""));
+  }
+  Waiting waiting{deadline};
+  {
+    BOOKSTORE_ASSIGN_OR_RETURN(PGresult * raw, next_result(waiting));
+    const OwnedResult result(raw);
+    if (raw == nullptr || PQresultStatus(raw) != PGRES_COPY_IN) {
+      const absl::Status status =
+          raw == nullptr ? absl::InternalError("database: no COPY began") : error_of(raw);
+      const absl::Status rest = finish_command(waiting);
+      return rest.ok() ? status : rest;
+    }
+  }
+  BOOKSTORE_RETURN_IF_ERROR(put_copy_data(data, waiting));
+  while (true) {
+    const int ended = PQputCopyEnd(connection_, nullptr);
+    if (ended < 0) return mark_broken(make_status("", connection_message(connection_), ""));
+    if (ended > 0) break;
+    BOOKSTORE_RETURN_IF_ERROR(wait_readable(waiting));
+  }
+  return finish_command(waiting);
+}
+
+// Queues everything with libpq; prepares what this connection has not prepared yet. `prepared`
+// gets one entry a prepare message, in order.
+absl::Status Connection::send_pipeline(std::span<const Item* const> items,
+                                       std::vector<std::pair<std::string, std::string>>& prepared) {
+  const auto name_in_batch = [&](const std::string& sql) -> const std::string* {
+    if (const auto known = prepared_.find(sql); known != prepared_.end()) return &known->second;
+    for (const auto& [text, name] : prepared) {
+      if (text == sql) return &name;
+    }
+    return nullptr;
+  };
+  for (const Item* item : items) {
+    const std::string sql(item->sql);
+    const std::string* name = name_in_batch(sql);
+    if (name == nullptr) {
+      BOOKSTORE_CHECK(prepared_.size() + prepared.size() < kStatementsMax,
+                      "too many different statements: is a value part of the text? ", sql);
+      prepared.emplace_back(sql, absl::StrCat("s", prepared_.size() + prepared.size()));
+      name = &prepared.back().second;
+      if (PQsendPrepare(connection_, name->c_str(), sql.c_str(), 0, nullptr) == 0) break;
+    }
+    std::vector<const char*> values;
+    std::vector<int> lengths;
+    std::vector<int> formats;
+    for (const Param& param : item->params) {
+      values.push_back(param.is_null() ? nullptr : param.wire().c_str());
+      lengths.push_back(param.is_null() ? 0 : static_cast<int>(param.wire().size()));
+      formats.push_back(param.is_binary() ? 1 : 0);
+    }
+    if (PQsendQueryPrepared(connection_, name->c_str(), static_cast<int>(values.size()),
+                            values.data(), lengths.data(), formats.data(), 0) == 0) {
+      break;
+    }
+  }
+  if (PQstatus(connection_) != CONNECTION_OK || PQpipelineSync(connection_) == 0) {
+    return make_status("", connection_message(connection_), "");
+  }
+  return absl::OkStatus();
+}
+
+absl::StatusOr<std::vector<Result>> Connection::pipeline(std::span<const Item> items,
+                                                         base::Deadline deadline) {
+  if (broken_) return absl::UnavailableError("database: the connection is broken");
+  BOOKSTORE_CHECK(PQenterPipelineMode(connection_) == 1, "a command is still running");
+  const std::vector<Item> opening = std::exchange(opening_, {});
+  std::vector<const Item*> all;
+  for (const Item& item : opening) all.push_back(&item);
+  for (const Item& item : items) all.push_back(&item);
+  const StatementWatch watch(clock_, all.back()->sql, all.size());
+  std::vector<std::pair<std::string, std::string>> prepared;
+  if (absl::Status sent = send_pipeline(all, prepared); !sent.ok()) return mark_broken(sent);
+
+  Waiting waiting{deadline};
+  std::vector<Result> results;
+  absl::Status first;
+  size_t prepares_done = 0;
+  std::optional<size_t> failed_at;
+  // Answers come in the order of the messages: a result and a null for each, then the sync.
+  for (bool synced = false; !synced;) {
+    BOOKSTORE_ASSIGN_OR_RETURN(PGresult * raw, next_result(waiting));
+    if (PQstatus(connection_) == CONNECTION_BAD) {
+      const OwnedResult result(raw);
+      return mark_broken(raw != nullptr && PQresultStatus(raw) == PGRES_FATAL_ERROR
+                             ? error_of(raw)
+                             : make_status("", connection_message(connection_), ""));
+    }
+    if (raw == nullptr) continue;
+    OwnedResult result(raw);
+    switch (PQresultStatus(raw)) {
+      case PGRES_PIPELINE_SYNC:
+        synced = true;
+        break;
+      case PGRES_TUPLES_OK:
+      case PGRES_COMMAND_OK:
+        // A prepare is answered before the statement that needs it.
+        if (prepares_done < prepared.size() &&
+            prepared[prepares_done].first == all[results.size()]->sql) {
+          prepared_.insert(prepared[prepares_done++]);
+        } else {
+          results.emplace_back(result.release());
+        }
+        break;
+      case PGRES_PIPELINE_ABORTED:
+        break;
+      default:
+        if (first.ok()) {
+          first = error_of(raw);
+          if (items.size() > 1 && results.size() >= opening.size())
+            failed_at = results.size() - opening.size();
+        }
+    }
+  }
+  if (PQexitPipelineMode(connection_) != 1) {
+    return mark_broken(make_status("", connection_message(connection_), ""));
+  }
+  if (!first.ok() && failed_at) first = with_statement_number(first, *failed_at);
+  BOOKSTORE_RETURN_IF_ERROR(end_command(std::move(first)));
+  BOOKSTORE_CHECK(results.size() == all.size(), results.size(), " of ", all.size());
+  results.erase(results.begin(), results.begin() + static_cast<ptrdiff_t>(opening.size()));
+  return results;
+}
+
+}  // namespace bookstore::postgres

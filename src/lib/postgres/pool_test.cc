@@ -1,0 +1,228 @@
+// What the pool and the probe make of a database that refuses, hangs and comes back.
+#include "postgres/pool.h"
+
+#include <arpa/inet.h>
+#include <netinet/in.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <atomic>
+#include <chrono>
+#include <filesystem>
+#include <thread>
+#include <vector>
+
+#include "gmock/gmock.h"
+#include "gtest/gtest.h"
+#include "platform/fault_injection/fault_proxy.h"
+#include "postgres/health_probe.h"
+#include "tests/fakes/base/fake_clock.h"
+#include "tests/fakes/postgres/test_database.h"
+#include "tests/fakes/telemetry/captured_log.h"
+
+namespace bookstore::postgres {
+namespace {
+
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+using ::testing::MatchesRegex;
+
+// Listens where a database would. Refuses everybody (hangs up), or lets them wait for ever.
+class NoDatabase {
+ public:
+  enum class Manner { kHangsUp, kHangs };
+  explicit NoDatabase(Manner manner) : listener_(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)) {
+    sockaddr_in address{};
+    address.sin_family = AF_INET;
+    address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+    socklen_t size = sizeof address;
+    EXPECT_EQ(bind(listener_, reinterpret_cast<sockaddr*>(&address), size), 0);
+    EXPECT_EQ(listen(listener_, 64), 0);
+    EXPECT_EQ(getsockname(listener_, reinterpret_cast<sockaddr*>(&address), &size), 0);
+    conninfo_ = "host=127.0.0.1 sslmode=disable gssencmode=disable user=x dbname=x port=" +
+                std::to_string(ntohs(address.sin_port));
+    thread_ = std::thread([this, manner] {
+      for (int client; (client = accept4(listener_, nullptr, nullptr, SOCK_CLOEXEC)) >= 0;) {
+        ++calls_;
+        if (manner == Manner::kHangsUp) {
+          close(client);
+        } else {
+          waiting_.push_back(client);
+        }
+      }
+    });
+  }
+  ~NoDatabase() {
+    shutdown(listener_, SHUT_RDWR);
+    thread_.join();
+    for (const int client : waiting_) close(client);
+    close(listener_);
+  }
+  const std::string& conninfo() const { return conninfo_; }
+  int calls() const { return calls_; }
+
+ private:
+  const int listener_;
+  std::string conninfo_;
+  std::atomic<int> calls_{0};
+  std::vector<int> waiting_;  // of the thread
+  std::thread thread_;
+};
+
+TEST(Pool, ADatabaseThatRefusesIsNotAskedByEverybody) {
+  const telemetry::CapturedLog log;
+  const NoDatabase down(NoDatabase::Manner::kHangsUp);
+  base::FakeClock clock;
+  Pool pool({down.conninfo(), 4}, clock);
+  const auto ask = [&] {
+    return pool.query({"SELECT 1"}, {}, base::Deadline::after(clock, 5'000));
+  };
+  const absl::Status first = ask().status();
+  EXPECT_EQ(first.code(), absl::StatusCode::kUnavailable) << first;
+  for (int i = 0; i < 50; ++i) EXPECT_EQ(ask().status(), first);
+  EXPECT_EQ(down.calls(), 1);
+  clock.advance(Pool::kConnectPauseMs);
+  EXPECT_FALSE(ask().ok());
+  EXPECT_EQ(down.calls(), 2) << "after a pause it is asked again";
+  EXPECT_THAT(log.of("database_lost"),
+              ElementsAre(HasSubstr("database_lost error=\"UNAVAILABLE: ")));
+}
+
+TEST(Pool, ADatabaseThatIsBackIsToldWithHowLongItWasAway) {
+  if (!TestDatabase::available()) GTEST_SKIP() << TestDatabase::kSkipReason;
+  const telemetry::CapturedLog log;
+  const TestDatabase database(/*migrated=*/false);
+  base::FakeClock clock;
+  Pool pool({database.conninfo(), 1}, clock);
+  const auto ask = [&] {
+    return pool.query({"SELECT 1"}, {}, base::Deadline::after(clock, 20'000)).ok();
+  };
+  ASSERT_TRUE(ask());
+  database.let_in(false);
+  EXPECT_FALSE(ask());
+  clock.advance(7'000);
+  database.let_in(true);
+  EXPECT_TRUE(ask());
+  EXPECT_EQ(log.of("database_lost").size(), 1u);
+  EXPECT_THAT(log.of("database_back"), ElementsAre("database_back down_ms=7000"));
+}
+
+// Until the probe's reason is (not) empty; false after ten seconds.
+bool becomes(const HealthProbe& probe, bool ready) {
+  const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(10);
+  while (probe.trouble().reason.empty() != ready) {
+    if (std::chrono::steady_clock::now() > end) return false;
+    std::this_thread::yield();
+  }
+  return true;
+}
+
+TEST(Pool, WhoWaitsIsServedBeforeWhoAsksAgain) {
+  if (!TestDatabase::available()) GTEST_SKIP() << TestDatabase::kSkipReason;
+  TestDatabase& database = TestDatabase::shared();
+  Pool pool({database.conninfo(), 1}, database.clock());
+  std::string served;
+  auto lease = std::make_unique<Lease>(*pool.acquire(database.deadline()));
+  std::vector<std::thread> others;
+  for (const char name : {'a', 'b'}) {
+    others.emplace_back([&pool, &database, &served, name] {
+      const auto mine = pool.acquire(database.deadline());
+      ASSERT_TRUE(mine.ok()) << mine.status();
+      served += name;  // the one connection guards it
+    });
+    while (pool.waiting() < others.size()) std::this_thread::yield();
+  }
+  lease.reset();
+  lease = std::make_unique<Lease>(*pool.acquire(database.deadline()));
+  served += "again";
+  lease.reset();
+  for (std::thread& other : others) other.join();
+  EXPECT_EQ(served, "abagain");
+  EXPECT_EQ(pool.lent(), 0u);
+}
+
+TEST(Pool, WhoWaitedInVainLeavesTheLine) {
+  if (!TestDatabase::available()) GTEST_SKIP() << TestDatabase::kSkipReason;
+  const telemetry::CapturedLog log;
+  TestDatabase& database = TestDatabase::shared();
+  Pool pool({database.conninfo(), 1}, database.clock());
+  {
+    const auto lease = pool.acquire(database.deadline());
+    ASSERT_TRUE(lease.ok()) << lease.status();
+    const auto late = pool.acquire(base::Deadline::after(database.clock(), 1));
+    EXPECT_EQ(late.status().code(), absl::StatusCode::kDeadlineExceeded);
+    EXPECT_EQ(pool.waiting(), 0u);
+  }
+  EXPECT_TRUE(pool.acquire(database.deadline()).ok());
+  EXPECT_THAT(
+      log.of("pool_exhausted"),
+      ElementsAre(MatchesRegex("pool_exhausted connections=1 waited_ms=[0-9]+ still_waiting=0")));
+}
+
+TEST(HealthProbe, ADatabaseThatHangsIsNotReady) {
+  const NoDatabase hung(NoDatabase::Manner::kHangs);
+  const base::SystemClock clock;
+  Pool pool({hung.conninfo(), 2}, clock);
+  const HealthProbe probe(pool, 5, 50);
+  const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(10);
+  while (hung.calls() < 3 && std::chrono::steady_clock::now() < end) std::this_thread::yield();
+  ASSERT_GE(hung.calls(), 3) << "it was asked, more than once";
+  EXPECT_NE(probe.trouble().reason, "");
+}
+
+TEST(HealthProbe, APoolThatIsBusyIsReady) {
+  if (!TestDatabase::available()) GTEST_SKIP() << TestDatabase::kSkipReason;
+  TestDatabase database(/*migrated=*/false);
+  Pool pool({database.conninfo(), 2}, database.clock());
+  const HealthProbe probe(pool, 5, 2'000);
+  ASSERT_TRUE(becomes(probe, true)) << probe.trouble().reason;
+  const auto busy = pool.acquire(database.deadline());
+  ASSERT_TRUE(busy.ok()) << busy.status();
+  EXPECT_EQ(pool.lent(), 2u) << "the probe keeps its own";
+  EXPECT_EQ(probe.trouble().reason, "");
+}
+
+TEST(HealthProbe, ASessionThatTheServerEndedIsReplaced) {
+  if (!TestDatabase::available()) GTEST_SKIP() << TestDatabase::kSkipReason;
+  TestDatabase database(/*migrated=*/false);
+  Pool pool({database.conninfo(), 1}, database.clock());
+  const HealthProbe probe(pool, 5, 2'000);
+  ASSERT_TRUE(becomes(probe, true)) << probe.trouble().reason;
+  auto other = Connection::open(database.conninfo(), database.clock(), database.deadline());
+  ASSERT_TRUE(other.ok()) << other.status();
+  const absl::Status ended = (*other)->run(
+      "SELECT count(pg_terminate_backend(pid, 5000)) FROM pg_stat_activity "
+      "WHERE datname = current_database() AND pid <> pg_backend_pid()",
+      database.deadline());
+  ASSERT_TRUE(ended.ok()) << ended;
+  EXPECT_TRUE(becomes(probe, true)) << probe.trouble().reason;
+}
+
+// It takes connections, as the kernel does for it, and says nothing: also not to who wants to
+// cancel.
+TEST(Pool, ADatabaseThatStandsStillHoldsNobodyUpForLonger) {
+  if (!TestDatabase::available()) GTEST_SKIP() << TestDatabase::kSkipReason;
+  const std::string& conninfo = TestDatabase::shared().conninfo();
+  const std::filesystem::path socket = socket_of(conninfo);
+  if (socket.empty()) GTEST_SKIP() << "the database is reached by TCP";
+  const std::filesystem::path folder =
+      std::filesystem::temp_directory_path() / ("frozen." + std::to_string(getpid()));
+  std::filesystem::create_directories(folder);
+  platform::PlayNetwork network([](uint16_t, uint16_t) { return std::string(); });
+  ASSERT_TRUE(network.stand_before("postgres", folder / socket.filename(), socket).ok());
+  const base::SystemClock clock;
+  Pool pool({with_socket_in(conninfo, folder), 1}, clock);
+  ASSERT_TRUE(pool.query({"SELECT 1"}, {}, TestDatabase::shared().deadline()).ok());
+
+  network.hold_up({"postgres", ""});
+  const base::SteadyMs begun_ms = clock.steady_ms();
+  const auto late = pool.query({"SELECT 1"}, {}, base::Deadline::after(clock, 100));
+  EXPECT_TRUE(absl::IsDeadlineExceeded(late.status())) << late.status();
+  EXPECT_LT(clock.steady_ms() - begun_ms, 5'000);
+  network.let_through({"postgres", ""});
+  EXPECT_TRUE(pool.query({"SELECT 1"}, {}, TestDatabase::shared().deadline()).ok());
+  std::filesystem::remove_all(folder);
+}
+
+}  // namespace
+}  // namespace bookstore::postgres

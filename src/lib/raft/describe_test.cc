@@ -1,0 +1,51 @@
+// What people and scripts read of a node, and what options are refused.
+#include "raft/describe.h"
+
+#include <gtest/gtest.h>
+
+#include <set>
+#include <string>
+
+#include "raft/log/memory_storage.h"
+#include "raft/node.h"
+
+namespace bookstore::raft {
+namespace {
+
+TEST(Describe, EveryResultOfAnInputHasASentenceOfItsOwn) {
+  std::set<std::string> sentences;
+  for (const StepResult result :
+       {StepResult::kOk, StepResult::kProposalDropped, StepResult::kConfChangeRefused,
+        StepResult::kReadDropped, StepResult::kLocalMessage, StepResult::kUnknownPeer,
+        StepResult::kMalformed}) {
+    sentences.insert(name_of(result));
+  }
+  EXPECT_EQ(sentences.size(), 7u);
+}
+
+TEST(Describe, AReadyShowsTheReadsThatMayBeAnswered) {
+  Ready ready;
+  ready.read_states = {{7, Payload("ab")}, {8, Payload("c")}};
+  EXPECT_EQ(describe(ready), "Ready MustSync=false:\nReadStates [{7 [97 98]} {8 [99]}]\n");
+}
+
+TEST(Options, AWindowOfFewerBytesThanOneAppendIsRefused) {
+  Options options;
+  options.id = 1;
+  EXPECT_EQ(options.problem(), "");
+  options.max_inflight_bytes = options.max_append_bytes - 1;
+  EXPECT_NE(options.problem().find("max_inflight_bytes"), std::string::npos);
+}
+
+TEST(Candidate, DropsReadsBecauseNobodyLeads) {
+  MemoryStorage storage(ConfState{{1, 2, 3}, {}, {}, {}, false});
+  base::SeededRandom random(1);
+  Options options;
+  options.id = 1;
+  Node node(options, storage, random);
+  node.campaign();
+  EXPECT_EQ(node.read_index("read"), StepResult::kReadDropped);
+}
+
+}  // namespace
+}  // namespace bookstore::raft

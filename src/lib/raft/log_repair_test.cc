@@ -1,0 +1,266 @@
+// A member that lost entries: when may it take part again, and what it does until then.
+#include "raft/log_repair.h"
+
+#include <gtest/gtest.h>
+
+#include "raft/log/memory_storage.h"
+#include "raft/node.h"
+
+namespace bookstore::raft {
+namespace {
+
+const JointVoters kThree{{1, 2, 3}, {}};
+
+TEST(Doubt, IsOverOnceWeDurablyHoldALeadersWholeLog) {
+  Doubt doubt(5, 77);
+  doubt.confirmed(9);
+  EXPECT_FALSE(doubt.repaired(9)) << "where the leader's log ends is not known";
+  doubt.leader_ends_at(10);
+  EXPECT_FALSE(doubt.repaired(20)) << "20 entries are there, 9 of them are the leader's";
+  doubt.confirmed(10);
+  EXPECT_FALSE(doubt.repaired(9)) << "the last one is not durable yet";
+  EXPECT_TRUE(doubt.repaired(10));
+}
+
+TEST(Doubt, WhatTheLeaderOfAnEarlierTermSaidCountsNoMore) {
+  Doubt doubt(5, 77);
+  doubt.leader_ends_at(6);
+  doubt.confirmed(6);
+  doubt.new_term();
+  EXPECT_FALSE(doubt.repaired(6));
+  doubt.leader_ends_at(7);
+  EXPECT_FALSE(doubt.repaired(7));
+}
+
+TEST(Doubt, WhereAQuorumIsDamagedNobodyCanBeElected) {
+  Doubt doubt(5, 77);
+  doubt.heard(3, false);
+  EXPECT_FALSE(doubt.everybody_lost(1, kThree));
+  doubt.heard(2, true);
+  EXPECT_TRUE(doubt.everybody_lost(1, kThree));
+}
+
+// One member of three whose log was found damaged: entries 1 to 3 are certain. Entries 4 and 5 of
+// term 1 are there, but what is lost may have replaced them.
+class Damaged : public testing::Test {
+ protected:
+  Damaged() : storage_(ConfState{{1, 2, 3}, {}, {}, {}, false}) {
+    for (Index index = 1; index <= 5; ++index) {
+      Entry entry;
+      entry.term = 1;
+      entry.index = index;
+      storage_.append({&entry, 1});
+    }
+    storage_.set_hard_state({2, kNobody, 3});
+    node_.emplace(Options{.id = 1, .lost_after = 3}, storage_, random_);
+    process();
+  }
+
+  // Writes what there is to write; what is sent.
+  std::vector<Message> process() {
+    std::vector<Message> sent;
+    while (node_->has_ready()) {
+      Ready ready = node_->ready();
+      storage_.append(ready.entries);
+      if (ready.hard_state) storage_.set_hard_state(*ready.hard_state);
+      for (Message& message : ready.messages) sent.push_back(std::move(message));
+      node_->advance();
+    }
+    return sent;
+  }
+  std::vector<Message> step(Message message) {
+    EXPECT_EQ(node_->step(std::move(message)), StepResult::kOk);
+    return process();
+  }
+  Message vote_request(Index last) {
+    return {
+        .type = MessageType::kVote, .from = 2, .to = 1, .term = 9, .log_term = 8, .index = last};
+  }
+  Message heartbeat() {
+    return {.type = MessageType::kHeartbeat, .from = 2, .to = 1, .term = 3, .commit = 6};
+  }
+  Message leader_ends_at(Index last) {
+    return {.type = MessageType::kDoubtResp,
+            .from = 2,
+            .to = 1,
+            .log_term = 3,
+            .index = last,
+            .read_round = node_->core().doubt()->question()};
+  }
+  Message append(Index after, Term after_term, size_t count) {
+    Message message{.type = MessageType::kAppend,
+                    .from = 2,
+                    .to = 1,
+                    .term = 3,
+                    .log_term = after_term,
+                    .index = after,
+                    .commit = 4};
+    for (size_t i = 1; i <= count; ++i) {
+      Entry entry;
+      entry.term = 3;
+      entry.index = after + i;
+      message.entries.push_back(entry);
+    }
+    return message;
+  }
+
+  base::SeededRandom random_{1};
+  MemoryStorage storage_;
+  std::optional<Node> node_;
+};
+
+TEST_F(Damaged, ItRefusesItsVoteEvenToALongerLog) {
+  const auto sent = step(vote_request(100));
+  ASSERT_EQ(sent.size(), 1u);
+  EXPECT_EQ(sent[0].type, MessageType::kVoteResp);
+  EXPECT_TRUE(sent[0].reject);
+}
+
+// Found by seed 8823 of the simulator: a refusal carries our term, and there was none.
+TEST(Doubt, BeforeTheFirstElectionAPreVoteIsNotAnswered) {
+  base::SeededRandom random(1);
+  const MemoryStorage storage(ConfState{{1, 2, 3}, {}, {}, {}, false});
+  Node node(Options{.id = 1, .lost_after = 0}, storage, random);
+  ASSERT_EQ(node.core().term(), 0u);
+  EXPECT_EQ(node.step({.type = MessageType::kPreVote, .from = 2, .to = 1, .term = 1}),
+            StepResult::kOk);
+  EXPECT_FALSE(node.has_ready() && !node.ready().messages.empty());
+}
+
+TEST_F(Damaged, ItAsksInsteadOfCampaigning) {
+  std::vector<Message> sent;
+  for (int i = 0; i < 40 && sent.empty(); ++i) {
+    node_->tick();
+    sent = process();
+  }
+  ASSERT_EQ(sent.size(), 2u);
+  EXPECT_EQ(sent[0].type, MessageType::kDoubt);
+  EXPECT_EQ(node_->core().role(), Role::kFollower);
+  node_->campaign();
+  EXPECT_TRUE(process().empty());
+}
+
+TEST_F(Damaged, ItTellsALeaderThatWhatItAcknowledgedIsGoneAndAsksWhereItsLogEnds) {
+  const auto sent = step(heartbeat());
+  ASSERT_EQ(sent.size(), 2u);
+  EXPECT_EQ(sent[0].type, MessageType::kDoubt);
+  EXPECT_EQ(sent[0].index, 3u);
+  EXPECT_EQ(sent[1].type, MessageType::kHeartbeatResp);
+  step(leader_ends_at(6));
+  EXPECT_EQ(step(heartbeat()).size(), 1u) << "it has its answer";
+}
+
+TEST_F(Damaged, AHeartbeatOfALeaderThatBelievesItIntactCommitsNothing) {
+  step(heartbeat());
+  EXPECT_EQ(node_->core().log().committed(), 3u);
+}
+
+TEST_F(Damaged, ALeaderThatBringsItItsWholeLogMakesItAVoterAgain) {
+  step(heartbeat());
+  step(leader_ends_at(6));
+  step(append(3, 1, 2));
+  EXPECT_TRUE(node_->core().doubt().has_value()) << "entry 6 is still missing";
+  step(append(5, 3, 1));
+  EXPECT_FALSE(node_->core().doubt().has_value());
+  Message request = vote_request(100);
+  request.by_transfer = true;  // or it would heed the leader it has just heard
+  const auto sent = step(request);
+  ASSERT_EQ(sent.size(), 1u);
+  EXPECT_FALSE(sent[0].reject);
+}
+
+// Its log reaches as far as the leader's from the start, with entries that were replaced in the
+// part that is lost: were its length a proof, it would vote for a node that lacks entry 4 of
+// term 2.
+TEST_F(Damaged, AsManyEntriesAsTheLeaderHasAreNoProof) {
+  step(heartbeat());
+  step(leader_ends_at(5));
+  step(append(3, 1, 0));
+  EXPECT_TRUE(node_->core().doubt().has_value()) << "confirmed up to 3 only";
+  step(append(3, 1, 2));
+  EXPECT_FALSE(node_->core().doubt().has_value());
+  EXPECT_EQ(node_->core().log().term(5), 3u);
+}
+
+TEST_F(Damaged, OnlyTheLeaderOfItsTermAndAnAnswerToThisLifesQuestionCount) {
+  step(heartbeat());
+  step(append(3, 1, 2));
+  Message other_life = leader_ends_at(4);
+  other_life.read_round ^= 1;
+  step(other_life);
+  Message no_leader = leader_ends_at(4);
+  no_leader.log_term = 0;  // it may have forgotten at a restart what it sent as one
+  step(no_leader);
+  Message earlier_term = leader_ends_at(4);
+  earlier_term.log_term = 2;
+  step(earlier_term);
+  EXPECT_TRUE(node_->core().doubt().has_value());
+  step(leader_ends_at(5));
+  EXPECT_FALSE(node_->core().doubt().has_value());
+}
+
+TEST_F(Damaged, ItAnswersThatItDoubtsItself) {
+  const auto sent = step({.type = MessageType::kDoubt, .from = 3, .to = 1});
+  ASSERT_EQ(sent.size(), 1u);
+  EXPECT_EQ(sent[0].type, MessageType::kDoubtResp);
+  EXPECT_EQ(sent[0].index, 5u);
+  EXPECT_EQ(sent[0].log_term, 0u) << "it leads nobody";
+  EXPECT_TRUE(sent[0].reject);
+}
+
+// An acknowledgement from before the damage, late on its way, convinces the leader again that the
+// member holds everything: it has to hear once more that this is over.
+TEST_F(Damaged, ItTellsTheLeaderAgainWhenThatCountsOnWhatIsGone) {
+  step(heartbeat());
+  step(leader_ends_at(9));
+  step(append(3, 1, 1));
+  const auto sent = step(append(8, 3, 1));
+  ASSERT_EQ(sent.size(), 2u);
+  EXPECT_EQ(sent[0].type, MessageType::kDoubt);
+  EXPECT_EQ(sent[0].index, 4u) << "what it has been sent since, it holds";
+  EXPECT_TRUE(sent[1].reject);
+}
+
+// The leader's side.
+TEST(DamagedFollower, ItsAcknowledgementsAreForgottenAndItIsProbedFromWhereItIsCertain) {
+  base::SeededRandom random(1);
+  MemoryStorage storage(ConfState{{1, 2}, {}, {}, {}, false});
+  Node leader(Options{.id = 1, .pre_vote = false}, storage, random);
+  const auto process = [&] {
+    std::vector<Message> sent;
+    while (leader.has_ready()) {
+      Ready ready = leader.ready();
+      storage.append(ready.entries);
+      if (ready.hard_state) storage.set_hard_state(*ready.hard_state);
+      for (Message& message : ready.messages) sent.push_back(std::move(message));
+      leader.advance();
+    }
+    return sent;
+  };
+  const auto step = [&](Message message) {
+    message.from = 2;
+    message.to = 1;
+    EXPECT_EQ(leader.step(std::move(message)), StepResult::kOk);
+    return process();
+  };
+  leader.campaign();
+  process();
+  step({.type = MessageType::kVoteResp, .term = 1});
+  for (int i = 0; i < 5; ++i) EXPECT_EQ(leader.propose("x"), StepResult::kOk);
+  process();
+  step({.type = MessageType::kAppendResp, .term = 1, .index = 6});
+  ASSERT_EQ(leader.core().tracker().find(2)->match(), 6u);
+
+  const auto sent = step({.type = MessageType::kDoubt, .index = 3, .read_round = 77});
+  ASSERT_EQ(sent.size(), 2u);
+  EXPECT_EQ(sent[0].type, MessageType::kDoubtResp);
+  EXPECT_EQ(sent[0].index, 6u);
+  EXPECT_EQ(sent[0].log_term, 1u);
+  EXPECT_EQ(sent[0].read_round, 77u);
+  EXPECT_EQ(sent[1].type, MessageType::kAppend);
+  EXPECT_EQ(sent[1].index, 3u);
+  EXPECT_EQ(leader.core().tracker().find(2)->match(), 0u);
+}
+
+}  // namespace
+}  // namespace bookstore::raft

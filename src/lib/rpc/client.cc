@@ -1,0 +1,444 @@
+#include "rpc/client.h"
+
+#include <grpcpp/alarm.h>
+#include <grpcpp/generic/generic_stub.h>
+
+#include <chrono>
+#include <condition_variable>
+#include <latch>
+#include <map>
+#include <mutex>
+
+#include "absl/strings/str_cat.h"
+#include "base/backoff.h"
+#include "base/status.h"
+#include "rpc/error_detail.h"
+#include "rpc/hedged_call.h"
+#include "rpc/instance.h"
+#include "rpc/order_metadata.h"
+#include "rpc/traffic_class.h"
+#include "rpc/tsan_annotations.h"
+#include "rpc/wire.h"
+
+namespace bookstore::rpc {
+namespace {
+
+constexpr base::Backoff kRetryBackoff{.initial_ms = 10};
+
+std::chrono::system_clock::time_point in_ms(base::DurationMs duration_ms) {
+  return std::chrono::system_clock::now() + std::chrono::milliseconds(duration_ms);
+}
+
+bool worth_another_attempt(const absl::Status& status) {
+  if (status.code() == absl::StatusCode::kUnavailable) return true;
+  const auto refusal = refusal_of(status);
+  return status.code() == absl::StatusCode::kResourceExhausted && refusal && refusal->retryable;
+}
+
+}  // namespace
+
+class Client::Impl : public std::enable_shared_from_this<Client::Impl> {
+ public:
+  class Attempts;
+
+  Impl(Config config, const base::Clock& clock, base::Random& random)
+      : config_(std::move(config)),
+        clock_(clock),
+        random_(random),
+        instances_(config_, clock, random) {}
+
+  void enter(const std::shared_ptr<Call>& call) {
+    const std::lock_guard lock(mutex_);
+    in_flight_[call.get()] = call;
+  }
+  void leave(const Call* call) {
+    const std::lock_guard lock(mutex_);
+    in_flight_.erase(call);
+    if (in_flight_.empty()) idle_.notify_all();
+  }
+  void cancel_all_and_wait() {
+    std::vector<std::shared_ptr<Call>> calls;
+    {
+      const std::lock_guard lock(mutex_);
+      for (const auto& [address, weak] : in_flight_) {
+        if (auto call = weak.lock()) calls.push_back(std::move(call));
+      }
+    }
+    for (const auto& call : calls) call->cancel();
+    calls.clear();
+    std::unique_lock lock(mutex_);
+    idle_.wait(lock, [this] { return in_flight_.empty(); });
+  }
+
+  const Config config_;
+  const base::Clock& clock_;
+  base::Random& random_;
+  Instances instances_;
+
+ private:
+  std::mutex mutex_;  // guards in_flight_
+  std::condition_variable idle_;
+  std::map<const Call*, std::weak_ptr<Call>> in_flight_;
+};
+
+// One logical call. All its attempts at one process are inside one permit of that process' breaker.
+class Client::Impl::Attempts final : public Call, public std::enable_shared_from_this<Attempts> {
+ public:
+  Attempts(std::shared_ptr<Impl> client, resilience::Work work, std::string method,
+           std::string name, grpc::ByteBuffer request, CallOptions options)
+      : client_(std::move(client)),
+        work_(work),
+        instance_(client_->instances_.find(options.instance)),
+        method_(std::move(method)),
+        name_(std::move(name)),
+        request_(std::move(request)),
+        options_(std::move(options)) {
+    if (instance_ == nullptr) instance_ = &client_->instances_.choose(work_, nullptr);
+  }
+
+  // Once. What is handed back stands for the call and its hedge, where the policy has one.
+  CallHandle start(google::protobuf::MessageLite* reply, HedgedCall::Done done) {
+    // A second Init would only be refused: its epoch is taken.
+    const bool harmless = options_.idempotent && name_ != "Init";
+    const base::DurationMs after_ms =
+        harmless ? line().guard.hedge_after_ms(client_->clock_.steady_ms()) : 0;
+    if (after_ms == 0) return start_alone(reply, std::move(done));
+    const auto both = std::make_shared<HedgedCall>(reply);
+    client_->enter(both);
+    both->start(
+        std::bind_front(&Attempts::start_alone, this), after_ms,
+        std::bind_front(&Attempts::start_as_hedge, make_hedge()),
+        [client = client_, call = both.get(), done = std::move(done)](absl::Status status) mutable {
+          std::exchange(done, nullptr)(std::move(status));
+          client->leave(call);
+        });
+    return both;
+  }
+
+  void cancel() override {
+    std::shared_ptr<grpc::ClientContext> context;
+    std::shared_ptr<grpc::Alarm> alarm;
+    {
+      const std::lock_guard lock(mutex_);
+      if (cancelled_) return;
+      cancelled_ = true;
+      context = context_;
+      alarm = alarm_;
+    }
+    // Outside the lock: a completion may run inside these and takes it.
+    if (context) context->TryCancel();
+    if (alarm) alarm->Cancel();
+  }
+
+ private:
+  Guards::Line& line() { return instance_->guards().of(work_); }
+
+  // Within the first call's time, and at another instance where any may answer.
+  std::shared_ptr<Attempts> make_hedge() {
+    CallOptions options = options_;
+    options.deadline = options.deadline.at_most(client_->clock_, line().guard.deadline_ms());
+    options.idempotent = false;  // it is a repetition itself
+    if (options.instance.empty())
+      options.instance = client_->instances_.choose(work_, instance_).address();
+    return std::make_shared<Attempts>(client_, work_, method_, name_, request_, std::move(options));
+  }
+
+  CallHandle start_as_hedge(google::protobuf::MessageLite* reply, HedgedCall::Done done) {
+    if (!line().guard.may_hedge()) return nullptr;
+    ++instance_->tally.hedges;
+    return start_alone(reply, std::move(done));
+  }
+
+  CallHandle start_alone(google::protobuf::MessageLite* reply, HedgedCall::Done done) {
+    reply_ = reply;
+    done_ = std::move(done);
+    first_attempt();
+    return shared_from_this();
+  }
+
+  void first_attempt() {
+    client_->enter(shared_from_this());
+    absl::Status admitted = admit();
+    if (admitted.ok()) return attempt();
+    // Not from here: the caller's own locks may be held.
+    if (options_.order.recorder) {
+      options_.order.recorder->local(
+          absl::StrCat(name_, absl::IsDeadlineExceeded(admitted) ? " too late" : " spared"));
+    }
+    after(0, [status = std::move(admitted)](Attempts& self) { self.finish(status); });
+  }
+
+  // A permit to call the instance; otherwise why there is none.
+  absl::Status admit() {
+    ++instance_->tally.calls;
+    known_to_be_gone_ = instance_->unreachable();
+    if (options_.order.recorder == nullptr) ++instance_->tally.without_order;
+    const base::SteadyMs now_ms = client_->clock_.steady_ms();
+    const auto admission = line().guard.admit(options_.deadline.remaining_ms(client_->clock_),
+                                              options_.long_poll, now_ms);
+    permit_ = admission.permit;
+    hurried_ = admission.hurried;
+    if (permit_) {
+      ++instance_->tally.under_way;
+      options_.deadline = options_.deadline.at_most(client_->clock_, admission.time_ms);
+      return absl::OkStatus();
+    }
+    if (admission.time_ms == 0) {
+      return absl::DeadlineExceededError(
+          absl::StrCat("no time was left to ask ", instance_->name()));
+    }
+    ++instance_->tally.refused;
+    return spared(now_ms);
+  }
+  absl::Status spared(base::SteadyMs now_ms) {
+    const resilience::CircuitBreaker& breaker = line().guard.breaker();
+    const bool forced = breaker.state() == resilience::CircuitBreaker::State::kForcedOpen;
+    return refuse(absl::StatusCode::kUnavailable, kCircuitOpen,
+                  absl::StrCat(instance_->name(), forced ? " is not asked: a person said so"
+                                                         : " failed too often and is being spared"),
+                  true, breaker.retry_after_ms(now_ms));
+  }
+
+  void attempt() {
+    auto context = std::make_shared<grpc::ClientContext>();
+    context->set_deadline(in_ms(options_.deadline.remaining_ms(client_->clock_)));
+    if (!options_.traceparent.empty()) context->AddMetadata(kTraceKey, options_.traceparent);
+    if (options_.order.recorder) {
+      const auto clock = options_.order.recorder->send("send " + name_);
+      context->AddMetadata(kOrderKey,
+                           encode_order({options_.order.order_id, options_.order.epoch, clock}));
+    }
+    bool cancelled = false;
+    {
+      const std::lock_guard lock(mutex_);
+      ++attempts_;
+      context_ = context;
+      alarm_.reset();
+      cancelled = cancelled_;
+    }
+    if (cancelled) context->TryCancel();  // the context remembers it: the call ends at its start
+    response_.Clear();
+    if (const absl::Status& allowed = instance_->allowed(); !allowed.ok()) {
+      after(0, [context, &allowed](Attempts& self) { self.attempt_ended(*context, allowed); });
+      return;
+    }
+    std::function<void(grpc::Status)> ended = [self = shared_from_this(),
+                                               context](const grpc::Status& ended_with) {
+      const CalledByGrpc called;
+      absl::Status status = from_grpc(ended_with);
+      self->instance_->note(status);
+      self->attempt_ended(*context, std::move(status));
+    };
+    give_to_grpc();
+    instance_->stub().UnaryCall(context.get(), method_, grpc::StubOptions(), &request_, &response_,
+                                std::move(ended));
+  }
+
+  void attempt_ended(const grpc::ClientContext& context, absl::Status status) {
+    record_reply(context, status);
+    if (status.ok() && !from_buffer(response_, reply_)) {
+      status = absl::InternalError(absl::StrCat(method_, ": the reply is not readable"));
+    }
+    bool again = false;
+    {
+      const std::lock_guard lock(mutex_);
+      context_.reset();
+      again = !cancelled_ && options_.idempotent && worth_another_attempt(status) && !in_vain();
+    }
+    const base::DurationMs pause_ms = backoff_ms();
+    if (!again || options_.deadline.remaining_ms(client_->clock_) <= pause_ms ||
+        !line().guard.may_retry(*permit_, attempts_ - 1)) {
+      finish(std::move(status));
+      return;
+    }
+    ++instance_->tally.retries;
+    after(pause_ms, [status = std::move(status)](Attempts& self) { self.attempt_again(status); });
+  }
+
+  bool may_go_elsewhere() const {
+    return options_.instance.empty() && client_->instances_.size() > 1;
+  }
+  // Who was gone before this call and still is will not be back in 20 ms, and a shopper would wait.
+  bool in_vain() const {
+    return known_to_be_gone_ && instance_->unreachable() && !may_go_elsewhere();
+  }
+
+  // Elsewhere, where the caller has named no instance and there is another.
+  void attempt_again(const absl::Status& last) {
+    if (may_go_elsewhere()) {
+      settle(last, /*by_us=*/false);
+      instance_ = &client_->instances_.choose(work_, instance_);
+      if (!admit().ok()) return finish(last);
+    }
+    attempt();
+  }
+
+  void record_reply(const grpc::ClientContext& context, const absl::Status& status) {
+    if (!options_.order.recorder) return;
+    const auto& trailing = context.GetServerTrailingMetadata();
+    const auto found = trailing.find(kClockKey);
+    if (found != trailing.end()) {
+      const auto clock = causality::VectorClock::decode(
+          std::string_view(found->second.data(), found->second.size()));
+      if (clock) {
+        options_.order.recorder->receive("recv " + name_ + " reply", *clock);
+        return;
+      }
+    }
+    options_.order.recorder->local(absl::StrCat(
+        name_, status.ok() ? " reply without clock"
+                           : absl::StrCat(" failed ", absl::StatusCodeToString(status.code()))));
+  }
+
+  base::DurationMs backoff_ms() {
+    // 10–30 ms, then 20–60 ms.
+    return kRetryBackoff.delay_ms(attempts_ - 1, {.above_percent = 200}, client_->random_);
+  }
+
+  // Runs `then` on a thread of gRPC after the pause, or ends the call if it was cancelled.
+  void after(base::DurationMs pause_ms, std::function<void(Attempts&)> then) {
+    auto alarm = std::make_shared<grpc::Alarm>();
+    {
+      const std::lock_guard lock(mutex_);
+      alarm_ = alarm;
+      if (cancelled_) pause_ms = 0;
+    }
+    std::function<void(bool)> ended = [self = shared_from_this(),
+                                       then = std::move(then)](bool fired) {
+      const CalledByGrpc called;
+      if (fired) {
+        then(*self);
+      } else {
+        self->finish(absl::CancelledError("cancelled by the caller"));
+      }
+    };
+    give_to_grpc();
+    alarm->Set(in_ms(pause_ms), std::move(ended));
+  }
+
+  void finish(absl::Status status) {
+    bool cancelled = false;
+    std::shared_ptr<grpc::Alarm> alarm;  // its callback keeps this call: let go of each other
+    {
+      const std::lock_guard lock(mutex_);
+      cancelled = cancelled_;
+      alarm = std::move(alarm_);
+    }
+    settle(status, cancelled && status.code() == absl::StatusCode::kCancelled);
+    const auto client = client_;
+    std::exchange(done_, nullptr)(std::move(status));
+    client->leave(this);
+  }
+
+  // Nothing more is asked of the instance.
+  void settle(const absl::Status& status, bool by_us) {
+    if (!status.ok() && !by_us) ++instance_->tally.failures;
+    if (!permit_) return;
+    --instance_->tally.under_way;
+    instance_->guards().report(line(), {.permit = *std::exchange(permit_, std::nullopt),
+                                        .method = name_,
+                                        .order_id = options_.order.order_id,
+                                        .status = status,
+                                        .attempts = attempts_,
+                                        .cancelled_by_us = by_us,
+                                        .hurried = hurried_,
+                                        .long_poll = options_.long_poll});
+  }
+
+  const std::shared_ptr<Impl> client_;
+  const resilience::Work work_;
+  Instance* instance_;             // that is asked now
+  bool known_to_be_gone_ = false;  // when it was first asked
+  bool hurried_ = false;
+  const std::string method_;
+  const std::string name_;
+  const grpc::ByteBuffer request_;
+  google::protobuf::MessageLite* reply_ = nullptr;
+  CallOptions options_;  // the deadline is settled at the start
+  std::function<void(absl::Status)> done_;
+  grpc::ByteBuffer response_;
+  std::optional<resilience::CircuitBreaker::Permit> permit_;
+
+  std::mutex mutex_;  // guards what follows
+  int attempts_ = 0;
+  bool cancelled_ = false;
+  std::shared_ptr<grpc::ClientContext> context_;  // of the attempt in flight
+  std::shared_ptr<grpc::Alarm> alarm_;            // of the pause between attempts
+};
+
+Client::Client(Config config, const base::Clock& clock, base::Random& random)
+    : impl_(std::make_shared<Impl>(std::move(config), clock, random)) {}
+
+Client::~Client() {
+  impl_->cancel_all_and_wait();
+}
+
+CallHandle Client::start(const char* service, const char* name,
+                         const google::protobuf::MessageLite& request,
+                         google::protobuf::MessageLite* reply, CallOptions options,
+                         std::function<void(absl::Status)> done) {
+  auto attempts = std::make_shared<Impl::Attempts>(impl_, work_of(service, name),
+                                                   absl::StrCat("/", service, "/", name), name,
+                                                   to_buffer(request), std::move(options));
+  return attempts->start(reply, std::move(done));
+}
+
+absl::Status Client::start_and_wait(const char* service, const char* name,
+                                    const google::protobuf::MessageLite& request,
+                                    google::protobuf::MessageLite* reply, CallOptions options) {
+  absl::Status result;
+  std::latch ended(1);
+  start(service, name, request, reply, std::move(options), [&](absl::Status status) {
+    result = std::move(status);
+    ended.count_down();
+  });
+  ended.wait();
+  return result;
+}
+
+const std::string& Client::peer() const {
+  return impl_->config_.peer;
+}
+
+const std::vector<Client::Peer>& Client::peers() const {
+  return impl_->instances_.peers();
+}
+
+const std::string& Client::choose(std::string_view but_not) const {
+  Instances& instances = impl_->instances_;
+  return instances.choose(resilience::Work::kCheckout, instances.find(but_not)).address();
+}
+
+std::vector<BreakerReport> Client::breakers() const {
+  std::vector<BreakerReport> breakers;
+  for (size_t at = 0; at < impl_->instances_.size(); ++at) {
+    Instance& instance = impl_->instances_[at];
+    for (BreakerReport& breaker : instance.guards().reports()) {
+      breaker.under_way = static_cast<uint32_t>(instance.tally.under_way);
+      breakers.push_back(std::move(breaker));
+    }
+  }
+  return breakers;
+}
+
+Client::Counters Client::counters(size_t peer) const {
+  const Instance::Tally& tally = impl_->instances_[peer].tally;
+  return {tally.calls,  tally.failures, tally.retries,
+          tally.hedges, tally.refused,  tally.without_order};
+}
+
+Client::Counters Client::counters() const {
+  Counters sum;
+  for (size_t peer = 0; peer < impl_->instances_.size(); ++peer) {
+    const Counters one = counters(peer);
+    sum.calls += one.calls;
+    sum.failures += one.failures;
+    sum.retries += one.retries;
+    sum.hedges += one.hedges;
+    sum.refused_by_breaker += one.refused_by_breaker;
+    sum.without_order += one.without_order;
+  }
+  return sum;
+}
+
+}  // namespace bookstore::rpc

@@ -1,0 +1,75 @@
+#include "rpc/hedged_call.h"
+
+#include <chrono>
+#include <utility>
+
+#include "rpc/tsan_annotations.h"
+
+namespace bookstore::rpc {
+
+void HedgedCall::start(const Begin& first, base::DurationMs hedge_after_ms, Begin hedge,
+                       Done done) {
+  done_ = std::move(done);
+  hedge_reply_.reset(reply_->New());
+  begin(kFirst, first);
+  const auto alarm = std::make_shared<grpc::Alarm>();
+  std::function<void(bool)> rings = [weak = weak_from_this(), hedge = std::move(hedge)](bool due) {
+    const CalledByGrpc called;
+    if (const auto self = weak.lock(); self && due) self->hedge_now(hedge);
+  };
+  give_to_grpc();
+  alarm->Set(std::chrono::system_clock::now() + std::chrono::milliseconds(hedge_after_ms),
+             std::move(rings));
+  const std::lock_guard lock(mutex_);
+  if (!over_) alarm_ = alarm;
+}
+
+void HedgedCall::cancel() {
+  std::unique_lock lock(mutex_);
+  over_ = true;
+  const auto alarm = std::move(alarm_);  // its end cancels it
+  const auto calls = std::exchange(calls_, {});
+  lock.unlock();
+  for (const CallHandle& call : calls) {
+    if (call) call->cancel();
+  }
+}
+
+void HedgedCall::begin(Which which, const Begin& how) {
+  const CallHandle call = how(which == kFirst ? reply_ : hedge_reply_.get(),
+                              [self = shared_from_this(), which](absl::Status status) {
+                                self->ended(which, std::move(status));
+                              });
+  if (call == nullptr) return ended(which, absl::CancelledError("not begun"));
+  if (const std::lock_guard lock(mutex_); !over_) {
+    calls_[which] = call;
+    return;
+  }
+  call->cancel();
+}
+
+void HedgedCall::hedge_now(const Begin& hedge) {
+  {
+    const std::lock_guard lock(mutex_);
+    if (over_ || running_ == 0) return;
+    ++running_;
+  }
+  begin(kHedge, hedge);
+}
+
+void HedgedCall::ended(Which which, absl::Status status) {
+  std::unique_lock lock(mutex_);
+  if (status.ok() && !winner_) winner_ = which;
+  if (which == kFirst) first_status_ = status;
+  const bool last = --running_ == 0;
+  lock.unlock();
+  if (last || status.ok()) cancel();
+  if (!last) return;
+  if (winner_ == kHedge) {
+    reply_->Clear();
+    reply_->CheckTypeAndMergeFrom(*hedge_reply_);
+  }
+  std::exchange(done_, nullptr)(winner_ ? absl::OkStatus() : first_status_);
+}
+
+}  // namespace bookstore::rpc

@@ -1,0 +1,117 @@
+// A real server that answers when the test says so.
+#include <gtest/gtest.h>
+
+#include <future>
+
+#include "base/concurrency/mailbox.h"
+#include "contracts/methods.h"
+#include "resilience/retry_budget.h"
+#include "rpc/client.h"
+#include "rpc/server.h"
+
+namespace bookstore::rpc {
+namespace {
+
+namespace fraud = contracts::fraud;
+
+class HedgedCallTest : public ::testing::Test {
+ protected:
+  using Reply = absl::StatusOr<fraud::ScoreOrderReply>;
+  using Respond = std::function<void(Reply)>;
+
+  HedgedCallTest() {
+    server_.handle(fraud::kInit, [](ServerCall&, const auto&) { return fraud::InitReply(); });
+    server_.handle(fraud::kReport, [](ServerCall&, const auto&) { return fraud::ReportReply(); });
+    server_.handle_async(fraud::kScoreOrder, [this](auto, auto, Respond respond) {
+      // Whoever is let go without an answer gets one: the server ends only after all have.
+      arrived_.put(std::shared_ptr<Respond>(new Respond(std::move(respond)), [](Respond* left) {
+        if (*left) (*left)(absl::CancelledError("nobody waits"));
+        delete left;
+      }));
+    });
+    client_.emplace(
+        Client::Config{.peer = "fraud",
+                       .addresses = {"127.0.0.1:" + std::to_string(server_.start().value())},
+                       .policies = &policies_},
+        clock_, random_);
+  }
+
+  std::future<Reply> ask(base::DurationMs time_ms = 20'000, bool idempotent = true) {
+    const auto heard = std::make_shared<std::promise<Reply>>();
+    auto future = heard->get_future();
+    call_ = client_->call(
+        fraud::kScoreOrder, {},
+        {.deadline = base::Deadline::after(clock_, time_ms), .idempotent = idempotent},
+        [heard](Reply reply) { heard->set_value(std::move(reply)); });
+    return future;
+  }
+  static Reply scored(double score) {
+    fraud::ScoreOrderReply reply;
+    reply.set_score(score);
+    return reply;
+  }
+  static void answer(const std::shared_ptr<Respond>& call, Reply reply) {
+    std::exchange(*call, nullptr)(std::move(reply));
+  }
+
+  base::SystemClock clock_;
+  base::SystemRandom random_;
+  resilience::PolicyInForce policies_{{.calls = {{{"fraud", resilience::Work::kCheckout},
+                                                  {.retry_percent = 0, .hedge_after_ms = 5}}}}};
+  Server server_{{.listen = "127.0.0.1:0"}, clock_};
+  base::Mailbox<std::shared_ptr<Respond>> arrived_;
+  std::optional<Client> client_;
+  CallHandle call_;
+};
+
+TEST_F(HedgedCallTest, WhicheverAnswersCountsAndTheOtherIsNoFailure) {
+  for (const size_t answering : {0, 1}) {
+    auto heard = ask();
+    const std::array calls = {arrived_.take(), arrived_.take()};
+    answer(calls[answering], scored(0.5));
+    EXPECT_EQ(heard.get().value().score(), 0.5);
+  }
+  EXPECT_EQ(client_->counters().hedges, 2u);
+  EXPECT_EQ(client_->counters().failures, 0u);
+}
+
+TEST_F(HedgedCallTest, WhenOneFailsTheOtherIsWaitedFor) {
+  auto heard = ask();
+  const std::array calls = {arrived_.take(), arrived_.take()};
+  answer(calls[0], absl::InternalError("broken"));
+  answer(calls[1], scored(0.5));
+  EXPECT_TRUE(heard.get().ok());
+}
+
+TEST_F(HedgedCallTest, ACancelEndsBoth) {
+  auto heard = ask();
+  const std::array calls = {arrived_.take(), arrived_.take()};
+  call_->cancel();
+  EXPECT_TRUE(absl::IsCancelled(heard.get().status()));
+}
+
+TEST_F(HedgedCallTest, TheEndOfTheClientEndsBoth) {
+  auto heard = ask();
+  const std::array calls = {arrived_.take(), arrived_.take()};
+  client_.reset();
+  EXPECT_EQ(heard.wait_for(std::chrono::seconds(0)), std::future_status::ready);
+}
+
+TEST_F(HedgedCallTest, ThereAreNoMoreThanTheBudgetPaysFor) {
+  for (int i = 0; i < resilience::RetryBudget::kReserve; ++i) {
+    auto heard = ask();
+    const std::array calls = {arrived_.take(), arrived_.take()};
+    answer(calls[1], scored(0.5));
+    heard.wait();
+  }
+  EXPECT_TRUE(absl::IsDeadlineExceeded(ask(300).get().status()));
+  EXPECT_EQ(client_->counters().hedges, uint64_t{resilience::RetryBudget::kReserve});
+}
+
+TEST_F(HedgedCallTest, WhatMayNotBeRepeatedIsNotHedged) {
+  EXPECT_TRUE(absl::IsDeadlineExceeded(ask(300, /*idempotent=*/false).get().status()));
+  EXPECT_EQ(client_->counters().hedges, 0u);
+}
+
+}  // namespace
+}  // namespace bookstore::rpc

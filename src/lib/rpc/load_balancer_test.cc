@@ -1,0 +1,54 @@
+#include "rpc/load_balancer.h"
+
+#include <gtest/gtest.h>
+
+#include <map>
+#include <vector>
+
+namespace bookstore::rpc {
+namespace {
+
+class Choice : public ::testing::Test {
+ protected:
+  // How often each was chosen.
+  std::map<size_t, int> choose_often(const std::vector<Candidate>& candidates,
+                                     std::optional<size_t> but_not = {}) {
+    std::map<size_t, int> chosen;
+    for (int i = 0; i < 1'000; ++i) ++chosen[choose(candidates, but_not, random_)];
+    return chosen;
+  }
+  using Only = std::map<size_t, int>;
+
+  base::SeededRandom random_{1};
+};
+
+TEST_F(Choice, IdleOnesShareTheWork) {
+  const auto chosen = choose_often({{}, {}, {}});
+  ASSERT_EQ(chosen.size(), 3u);
+  for (const auto& [candidate, times] : chosen) EXPECT_GT(times, 250) << candidate;
+}
+
+TEST_F(Choice, OfTwoTheOneWithLessToDoIsAsked) {
+  EXPECT_EQ(choose_often({{.under_way = 1}, {.under_way = 0}}), (Only{{1, 1'000}}));
+  EXPECT_EQ(choose_often({{.under_way = 3}, {.under_way = 4}}), (Only{{0, 1'000}}));
+}
+
+TEST_F(Choice, WhoeverIsSparedIsLeftAloneHoweverIdle) {
+  EXPECT_EQ(choose_often({{.lets_pass = false}, {.under_way = 9}}), (Only{{1, 1'000}}));
+}
+
+TEST_F(Choice, WhoHasFailedTheCallerIsAskedAgainOnlyWhenNobodyElseMayBe) {
+  EXPECT_EQ(choose_often({{}, {.under_way = 9}}, 0), (Only{{1, 1'000}}));
+  EXPECT_EQ(choose_often({{}, {.lets_pass = false}}, 0), (Only{{0, 1'000}}));
+}
+
+TEST_F(Choice, WhenNobodyMayBeAskedItIsAnybodyWhoThenSaysSo) {
+  EXPECT_EQ(choose_often({{.lets_pass = false}, {.lets_pass = false}}, 0).size(), 2u);
+}
+
+TEST_F(Choice, AloneItIsAlwaysTheOne) {
+  EXPECT_EQ(choose_often({{.lets_pass = false}}, 0), (Only{{0, 1'000}}));
+}
+
+}  // namespace
+}  // namespace bookstore::rpc

@@ -1,0 +1,265 @@
+// Real sockets, real certificates: who may vote and raise a fence, and who may not.
+#include "rpc/transport.h"
+
+#include <gmock/gmock.h>
+#include <grpcpp/create_channel.h>
+#include <grpcpp/generic/generic_stub.h>
+#include <grpcpp/security/credentials.h>
+#include <gtest/gtest.h>
+#include <unistd.h>
+
+#include <atomic>
+#include <filesystem>
+#include <fstream>
+#include <future>
+
+#include "base/status.h"
+#include "contracts/callers.h"
+#include "contracts/methods.h"
+#include "crypto/certificate.h"
+#include "rpc/client.h"
+#include "rpc/error_detail.h"
+#include "rpc/health.h"
+#include "rpc/server.h"
+#include "rpc/tsan_annotations.h"
+
+namespace bookstore::rpc {
+namespace {
+
+namespace executor = contracts::executor;
+namespace inventory = contracts::inventory;
+using ::testing::HasSubstr;
+using TransportPtr = std::shared_ptr<const Transport>;
+
+class TransportTest : public ::testing::Test {
+ protected:
+  TransportTest() {
+    std::filesystem::create_directories(folder_);
+    write("ca.pem", authority_.certificate);
+  }
+  ~TransportTest() override {
+    client_.reset();
+    server_.reset();
+    std::filesystem::remove_all(folder_);
+  }
+
+  // In one step, as `./bookstore certificates` does it.
+  std::string write(const std::string& name, const std::string& text) const {
+    const auto path = folder_ / name;
+    std::ofstream(path.string() + ".new") << text;
+    std::filesystem::rename(path.string() + ".new", path);
+    return path.string();
+  }
+  std::string write_identity(const std::string& name, const crypto::Identity& authority,
+                             std::string_view role) const {
+    const auto issued = crypto::issue(authority, contracts::certificate_name(role), 1).value();
+    return write(name, std::string(issued.key.reveal()) + issued.certificate);
+  }
+  TransportPtr with_certificate(std::string_view role) const {
+    const std::string file = write_identity(std::string(role) + ".pem", authority_, role);
+    return std::make_shared<Transport>(Transport::Files{folder_ / "ca.pem", file, file});
+  }
+
+  // An executor and inventory in one: what counts votes and what keeps fences.
+  void serve(TransportPtr transport, const std::string& listen = "127.0.0.1:0") {
+    server_ = std::make_unique<Server>(
+        Server::Config{.listen = listen, .transport = std::move(transport)}, clock_);
+    server_->handle(executor::kDeliver, [this](ServerCall&, const executor::DeliverRequest&) {
+      ++votes_;
+      return absl::StatusOr<executor::DeliverReply>(executor::DeliverReply());
+    });
+    const auto raise_fence = [this](ServerCall&, const auto& request) {
+      fence_ = std::max<uint64_t>(fence_, request.fence());
+      return absl::StatusOr<contracts::common::ParticipantReply>(
+          contracts::common::ParticipantReply());
+    };
+    server_->handle(inventory::kPrepare, raise_fence);
+    server_->handle(inventory::kCommit, raise_fence);
+    server_->handle(inventory::kAbort, raise_fence);
+    const auto port = server_->start();
+    ASSERT_TRUE(port.ok()) << port.status();
+    address_ = "127.0.0.1:" + std::to_string(*port);
+  }
+  void connect(TransportPtr transport, const std::string& expected_role = "executor") {
+    client_ = std::make_unique<Client>(Client::Config{.peer = "executor-2",
+                                                      .addresses = {address_},
+                                                      .role = expected_role,
+                                                      .transport = std::move(transport)},
+                                       clock_, random_);
+  }
+  CallOptions within(base::DurationMs duration_ms) {
+    return {.deadline = base::Deadline::after(clock_, duration_ms)};
+  }
+  absl::Status vote() {
+    return client_->call_and_wait(executor::kDeliver, {}, within(5'000)).status();
+  }
+  absl::Status raise_fence(uint64_t fence) {
+    inventory::PrepareRequest request;
+    request.set_fence(fence);
+    return client_->call_and_wait(inventory::kPrepare, request, within(5'000)).status();
+  }
+  void expect_powerless() {
+    EXPECT_FALSE(vote().ok());
+    EXPECT_FALSE(raise_fence(1'000).ok());
+    EXPECT_EQ(votes_, 0);
+    EXPECT_EQ(fence_, 0u);
+  }
+
+  base::SystemClock clock_;
+  base::SystemRandom random_;
+  const std::filesystem::path folder_ =
+      std::filesystem::temp_directory_path() / ("transport_test." + std::to_string(getpid()));
+  const crypto::Identity authority_ = crypto::make_authority("Test shop", 1).value();
+  std::atomic<int> votes_{0};
+  std::atomic<uint64_t> fence_{0};
+  std::string address_;
+  std::unique_ptr<Server> server_;
+  std::unique_ptr<Client> client_;
+};
+
+TEST_F(TransportTest, AnExecutorVotesAndRaisesFences) {
+  serve(with_certificate("executor"));
+  connect(with_certificate("executor"));
+  EXPECT_TRUE(vote().ok()) << vote();
+  EXPECT_TRUE(raise_fence(7).ok());
+  EXPECT_GE(votes_, 1);
+  EXPECT_EQ(fence_, 7u);
+}
+
+TEST_F(TransportTest, WhoHasAnotherRoleDoesNeither) {
+  serve(with_certificate("executor"));
+  for (const std::string_view role : contracts::kRoles) {
+    if (role == "executor") continue;
+    connect(with_certificate(role));
+    const auto refusal = refusal_of(vote());
+    ASSERT_TRUE(refusal) << role;
+    EXPECT_EQ(refusal->code, "wrong_role");
+    expect_powerless();
+  }
+}
+
+TEST_F(TransportTest, WhoHasAnotherAuthoritysCertificateDoesNeither) {
+  serve(with_certificate("executor"));
+  const auto stranger = crypto::make_authority("Test shop", 1).value();
+  const std::string forged = write_identity("forged.pem", stranger, "executor");
+  // It trusts us, so that it is ours to refuse.
+  connect(std::make_shared<Transport>(Transport::Files{folder_ / "ca.pem", forged, forged}));
+  expect_powerless();
+}
+
+TEST_F(TransportTest, WhoSpeaksInPlaintextDoesNeither) {
+  serve(with_certificate("executor"));
+  connect(std::make_shared<Transport>(Transport::Plaintext::kOnThisMachine));
+  expect_powerless();
+}
+
+TEST_F(TransportTest, WhoShowsNoCertificateDoesNeither) {
+  serve(with_certificate("executor"));
+  grpc::ChannelArguments arguments;
+  arguments.SetSslTargetNameOverride(contracts::certificate_name("executor"));
+  grpc::GenericStub stub(grpc::CreateCustomChannel(
+      address_, grpc::SslCredentials({.pem_root_certs = authority_.certificate}), arguments));
+  grpc::ClientContext context;
+  context.set_deadline(std::chrono::system_clock::now() + std::chrono::seconds(5));
+  const grpc::Slice empty("");
+  const grpc::ByteBuffer request(&empty, 1);
+  grpc::ByteBuffer response;
+  std::promise<grpc::Status> ended;
+  give_to_grpc();
+  stub.UnaryCall(&context, "/bookstore.order_executor.v1.ExecutorPeers/Deliver", {}, &request,
+                 &response, [&](grpc::Status status) {
+                   const CalledByGrpc called;
+                   ended.set_value(std::move(status));
+                 });
+  EXPECT_EQ(ended.get_future().get().error_code(), grpc::StatusCode::UNAVAILABLE);
+  EXPECT_EQ(votes_, 0);
+}
+
+TEST_F(TransportTest, EveryRoleMayAskForHealthAndKnowsWhomItAsks) {
+  serve(with_certificate("executor"));
+  const TransportPtr before = Transport::of_process();
+  Transport::use(with_certificate("fraud"));
+  const auto ask = [&](const std::string& role) {
+    return HealthCheck(role, address_, clock_).ask(base::Deadline::after(clock_, 5'000));
+  };
+  EXPECT_TRUE(ask("executor").ok()) << ask("executor");
+  EXPECT_FALSE(ask("payment").ok());
+  Transport::use(before);
+}
+
+TEST_F(TransportTest, NobodyTalksToAServerOfAnotherRole) {
+  serve(with_certificate("fraud"));
+  connect(with_certificate("executor"), "executor");
+  EXPECT_TRUE(absl::IsUnavailable(vote()));
+  EXPECT_EQ(votes_, 0);
+  connect(with_certificate("executor"), "fraud");
+  EXPECT_TRUE(vote().ok()) << vote();
+}
+
+TEST_F(TransportTest, RenewedFilesAreTakenUpWhileItRuns) {
+  serve(with_certificate("executor"));
+  const auto next = crypto::make_authority("Next authority", 1).value();
+  const std::string caller = write_identity("next.pem", next, "executor");
+  // One who trusts both authorities, and is signed by the next.
+  write("both.pem", authority_.certificate + next.certificate);
+  const auto renewed =
+      std::make_shared<Transport>(Transport::Files{folder_ / "both.pem", caller, caller});
+  connect(renewed);
+  EXPECT_FALSE(vote().ok());
+  write("ca.pem", next.certificate);
+  write_identity("executor.pem", next, "executor");
+  const auto deadline = base::Deadline::after(clock_, 30'000);
+  absl::Status voted = vote();
+  while (!voted.ok() && !deadline.passed(clock_)) voted = vote();
+  EXPECT_TRUE(voted.ok()) << voted;
+  // Who was trusted before is not any more.
+  const std::string old = write_identity("old.pem", authority_, "executor");
+  votes_ = 0;
+  connect(std::make_shared<Transport>(Transport::Files{folder_ / "both.pem", old, old}));
+  expect_powerless();
+}
+
+TEST_F(TransportTest, PlaintextStaysOnThisMachineUnlessSomebodySaysOtherwise) {
+  const Transport plain(Transport::Plaintext::kOnThisMachine);
+  for (const char* own :
+       {"127.0.0.1:7201", "127.9.9.9:0", "localhost:7201", "[::1]:7201", "unix:/run/x"})
+    EXPECT_TRUE(plain.allows(own).ok()) << own;
+  const Transport aloud(Transport::Plaintext::kEverywhere);
+  for (const char* other : {"0.0.0.0:7201", "[::]:7201", "10.0.0.5:7201", "[2001:db8::1]:7201",
+                            "executor.shop.example:7201", "localhost.example.org:7201"}) {
+    EXPECT_TRUE(absl::IsFailedPrecondition(plain.allows(other))) << other;
+    EXPECT_TRUE(aloud.allows(other).ok()) << other;
+  }
+}
+
+TEST_F(TransportTest, AServerAndAClientRefuseToLeaveTheMachineInPlaintext) {
+  const auto plain = std::make_shared<Transport>(Transport::Plaintext::kOnThisMachine);
+  Server server({.listen = "0.0.0.0:0", .transport = plain}, clock_);
+  EXPECT_THAT(base::str(server.start().status().message()), HasSubstr("--tls-certificate"));
+  address_ = "192.0.2.1:7201";
+  connect(plain);
+  EXPECT_TRUE(absl::IsFailedPrecondition(vote()));
+}
+
+TEST_F(TransportTest, ANeighbourIsCalledAtItsUnixSocketAndFoundThereAfterARestart) {
+  serve(Transport::of_process());  // at any port, and so by TCP alone
+  connect(std::make_shared<Transport>(Transport::Plaintext::kOnThisMachine, std::vector{address_}));
+  EXPECT_FALSE(vote().ok());
+  for (int start = 0; start < 2; ++start) {
+    server_.reset();
+    serve(Transport::of_process(), address_);
+    const auto deadline = base::Deadline::after(clock_, 20'000);
+    while (!vote().ok()) ASSERT_FALSE(deadline.passed(clock_));
+  }
+  connect(Transport::of_process());
+  EXPECT_TRUE(vote().ok()) << "everybody else still calls its port";
+}
+
+TEST_F(TransportTest, OnlyPlaintextAtALoopbackAddressHasAUnixSocket) {
+  EXPECT_EQ(with_certificate("executor")->unix_socket("127.0.0.1:7201"), "");
+  const Transport plain(Transport::Plaintext::kEverywhere, {"10.0.0.1:7201"});
+  EXPECT_EQ(plain.target("10.0.0.1:7201"), "10.0.0.1:7201");
+}
+
+}  // namespace
+}  // namespace bookstore::rpc

@@ -1,0 +1,105 @@
+#include "rpc/wire.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <cstring>
+#include <vector>
+
+#include "base/check.h"
+#include "base/status.h"
+#include "bookstore/common/v1/common.pb.h"
+#include "rpc/error_detail.h"
+#include "rpc/tsan_annotations.h"
+
+namespace bookstore::rpc {
+namespace {
+
+constexpr char kDetailUrl[] = "type.googleapis.com/bookstore.common.v1.ErrorDetail";
+
+void zero_and_free(void* bytes, size_t size) {
+  const CalledByGrpc called;
+  ::explicit_bzero(bytes, size);
+  std::free(bytes);
+}
+
+// Nobody else reads them: each message has its own part of what the connection received.
+void zero(const grpc::Slice& slice) {
+  ::explicit_bzero(const_cast<uint8_t*>(slice.begin()), slice.size());
+}
+
+bool parse(const std::vector<grpc::Slice>& slices, google::protobuf::MessageLite* message) {
+  if (slices.size() == 1) {
+    return message->ParseFromArray(slices[0].begin(), static_cast<int>(slices[0].size()));
+  }
+  std::string bytes;
+  size_t size = 0;
+  for (const grpc::Slice& slice : slices) size += slice.size();
+  bytes.reserve(size);  // growing would leave copies behind
+  for (const grpc::Slice& slice : slices) {
+    bytes.append(reinterpret_cast<const char*>(slice.begin()), slice.size());
+  }
+  const bool readable = message->ParseFromString(bytes);
+  ::explicit_bzero(bytes.data(), bytes.size());
+  return readable;
+}
+
+}  // namespace
+
+absl::Status refuse(absl::StatusCode status_code, std::string_view code, std::string_view message,
+                    bool retryable, int64_t retry_after_ms) {
+  absl::Status status(status_code, base::absl_view(message));
+  common::v1::ErrorDetail detail;
+  detail.set_code(std::string(code));
+  detail.set_retryable(retryable);
+  detail.set_retry_after_ms(retry_after_ms);
+  status.SetPayload(kDetailUrl, absl::Cord(detail.SerializeAsString()));
+  return status;
+}
+
+std::optional<Refusal> refusal_of(const absl::Status& status) {
+  const auto payload = status.GetPayload(kDetailUrl);
+  common::v1::ErrorDetail detail;
+  if (!payload || !detail.ParseFromString(std::string(*payload))) return {};
+  return Refusal{detail.code(), detail.retryable(), detail.retry_after_ms()};
+}
+
+std::optional<int64_t> spared_for_ms(const absl::Status& status) {
+  const auto refusal = refusal_of(status);
+  if (!refusal || refusal->code != kCircuitOpen) return std::nullopt;
+  return refusal->retry_after_ms;
+}
+
+grpc::Status to_grpc(const absl::Status& status) {
+  if (status.ok()) return grpc::Status::OK;
+  const auto payload = status.GetPayload(kDetailUrl);
+  return grpc::Status(static_cast<grpc::StatusCode>(status.code()), base::str(status.message()),
+                      payload ? std::string(*payload) : std::string());
+}
+
+absl::Status from_grpc(const grpc::Status& status) {
+  if (status.ok()) return absl::OkStatus();
+  absl::Status result(static_cast<absl::StatusCode>(status.error_code()), status.error_message());
+  if (!status.error_details().empty()) {
+    result.SetPayload(kDetailUrl, absl::Cord(status.error_details()));
+  }
+  return result;
+}
+
+grpc::ByteBuffer to_buffer(const google::protobuf::MessageLite& message) {
+  const size_t size = message.ByteSizeLong();
+  void* bytes = std::malloc(std::max<size_t>(size, 1));
+  BOOKSTORE_CHECK(bytes != nullptr, "no memory for a message of ", size, " bytes");
+  message.SerializeWithCachedSizesToArray(static_cast<uint8_t*>(bytes));
+  const grpc::Slice slice(bytes, size, zero_and_free);
+  return grpc::ByteBuffer(&slice, 1);
+}
+
+bool from_buffer(const grpc::ByteBuffer& buffer, google::protobuf::MessageLite* message) {
+  std::vector<grpc::Slice> slices;
+  if (!buffer.Dump(&slices).ok()) return false;
+  const bool readable = parse(slices, message);
+  for (const grpc::Slice& slice : slices) zero(slice);
+  return readable;
+}
+
+}  // namespace bookstore::rpc

@@ -1,7 +1,0 @@
-bookstore_library(NAME rpc LAYER 2
-  HDRS breaker_report.h breaker_wire.h call_context.h caller.h choice.h clean_up.h client.h error_detail.h guards.h hand_off.h health.h hedged_call.h instance.h order_key.h order_metadata.h quiet.h server.h transport.h wire.h work.h
-  SRCS breaker_report.cc breaker_wire.cc caller.cc choice.cc clean_up.cc client.cc guards.cc health.cc hedged_call.cc instance.cc order_key.cc order_metadata.cc quiet.cc server.cc transport.cc wire.cc work.cc
-  DEPS base causality contracts resilience telemetry
-  EXTERNAL grpc protobuf)
-
-bookstore_test(NAME rpc_test DEPS crypto rpc SRCS choice_test.cc clean_up_test.cc connect_test.cc hedged_call_test.cc instances_test.cc rpc_test.cc transport_test.cc wire_test.cc)

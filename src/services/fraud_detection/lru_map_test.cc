@@ -1,0 +1,48 @@
+#include "fraud_detection/lru_map.h"
+
+#include <gtest/gtest.h>
+#include <rapidcheck/gtest.h>
+
+#include <algorithm>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace bookstore::fraud_detection {
+namespace {
+
+// Few keys and little room, so that most uses forget something. The oracle is a list by age.
+RC_GTEST_PROP(Recent, KnowsTheKeysThatWereUsedLastAndNoOthers, ()) {
+  const auto capacity = *rc::gen::inRange<size_t>(1, 6);
+  Recent<std::string> recent(capacity);
+  std::vector<std::pair<uint64_t, std::string>> expected;  // oldest first
+  uint64_t forgotten = 0;
+  for (const uint64_t key : *rc::gen::container<std::vector<uint64_t>>(rc::gen::inRange(0, 9))) {
+    const auto known = std::find_if(expected.begin(), expected.end(),
+                                    [&](const auto& item) { return item.first == key; });
+    const bool was_known = known != expected.end();
+    std::pair<uint64_t, std::string> item{key, was_known ? known->second : ""};
+    if (was_known) expected.erase(known);
+    if (expected.size() == capacity) {
+      expected.erase(expected.begin());
+      ++forgotten;
+    }
+    item.second += "used ";
+    expected.push_back(item);
+
+    bool is_new = false;
+    recent.use(key, &is_new) += "used ";
+    RC_ASSERT(is_new == !was_known);
+    RC_ASSERT(recent.size() == expected.size() && recent.forgotten() == forgotten);
+    for (uint64_t other = 0; other < 9; ++other) {
+      const auto there = std::find_if(expected.begin(), expected.end(),
+                                      [&](const auto& one) { return one.first == other; });
+      const std::string* value = recent.find(other);
+      RC_ASSERT((value != nullptr) == (there != expected.end()));
+      if (value != nullptr) RC_ASSERT(*value == there->second);
+    }
+  }
+}
+
+}  // namespace
+}  // namespace bookstore::fraud_detection

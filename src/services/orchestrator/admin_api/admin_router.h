@@ -1,0 +1,51 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "http/router.h"
+#include "orchestrator/route_context.h"
+
+namespace bookstore::orchestrator {
+
+// Registers the routes under /admin/ on an http::Router, each behind operator authentication.
+//
+// A handler runs only for an authenticated request; other requests get 401 or 403 (see
+// authenticate_operator()). If the shop has no admin token, no route is registered. Handlers need
+// not set `Cache-Control: no-store`: http::Server adds it to every response without that header.
+//
+// Not thread-safe; use it before the server starts. The registered routes do not refer to this
+// object, so it may be destroyed after registration.
+class AdminRouter {
+ public:
+  // `router` must outlive this object, and `shop` must outlive the router's server.
+  AdminRouter(http::Router& router, const Shop& shop) : router_(router), shop_(shop) {}
+
+  // Registers a handler that runs on the HTTP thread and must not block. The parameters are those
+  // of http::Router::add(). CHECK-fails unless `pattern` starts with "/admin/".
+  void add(std::string method, std::string pattern, http::Handler handler,
+           std::vector<std::string> produces = {"application/json"});
+
+  // Like add(), but the handler runs on a database thread and may block. The response is 503
+  // `overloaded` if the adaptive database limit rejects the request.
+  void add_blocking(std::string method, std::string pattern, http::Handler handler);
+
+  // Like add(), but requires the bearer token; a session cookie is not accepted.
+  void add_token_only(std::string method, std::string pattern, http::Handler handler);
+
+  // CHECK-fails if the router has an /admin route that was not registered through this object.
+  // Call it after all routes are registered.
+  void check_no_unauthenticated_routes() const;
+
+ private:
+  using Authenticator = bool (*)(const Shop&, http::Exchange&);
+
+  void add_route(http::Route route, Authenticator authenticate, http::Handler handler,
+                 std::vector<std::string> produces);
+
+  http::Router& router_;
+  const Shop& shop_;
+  std::vector<http::Route> routes_;
+};
+
+}  // namespace bookstore::orchestrator

@@ -1,0 +1,124 @@
+#include "orchestrator/admin_api/diagnostics_routes.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+#include <unistd.h>
+
+#include <fstream>
+#include <set>
+
+#include "json/json.h"
+#include "orchestrator/middleware/openapi.h"
+#include "tests/fakes/base/fake_clock.h"
+
+namespace bookstore::orchestrator {
+namespace {
+
+using ::testing::ElementsAre;
+
+const base::OrderId kShownOrder{"ord_01J0000000000000000000000A"};
+
+executor_client::MemberStatus member(uint64_t id, uint64_t term, bool leads) {
+  contracts::executor::StatusReply status;
+  status.set_member(id);
+  status.set_term(term);
+  status.set_leader(leads);
+  return {"127.0.0.1:7201", status};
+}
+
+std::set<std::string> described(const std::string& schema) {
+  std::set<std::string> names;
+  for (const auto& field :
+       openapi().at("components").at("schemas").at(schema).at("properties").as_object()) {
+    names.emplace(field.key());
+  }
+  return names;
+}
+
+std::set<std::string> fields(const json::Object& object) {
+  std::set<std::string> names;
+  for (const auto& field : object) names.emplace(field.key());
+  return names;
+}
+
+TEST(ConsoleRoutes, ABreakerSaysSinceWhenAndWhyNobodyIsAsked) {
+  constexpr base::WallMs kNow = 1'800'000'000'000;
+  rpc::BreakerReport payment{
+      .peer = "payment", .name = "payment-2", .address = "127.0.0.1:7105", .changes = {}};
+  payment.now.state = resilience::CircuitBreaker::State::kOpen;
+  payment.now.trial_in_ms = 400;
+  payment.since_ms = kNow - 5'000;
+  const resilience::CircuitBreaker::Change trip{
+      .to = resilience::CircuitBreaker::State::kOpen, .calls = 20, .failures = 12};
+  payment.changes = {{kNow - 3'700'000, trip, "long ago"}, {payment.since_ms, trip, "UNAVAILABLE"}};
+  const json::Object shown = breaker_json(payment, kNow - 3'600'000, {});
+  EXPECT_EQ(fields(shown), described("Breaker"));
+  EXPECT_EQ(shown.at("name"), "payment-2");
+  EXPECT_EQ(shown.at("state"), "open");
+  EXPECT_EQ(shown.at("since").as_string(), base::format_rfc3339(payment.since_ms));
+  ASSERT_EQ(shown.at("changes").as_array().size(), 1u) << "the hour is over";
+  EXPECT_EQ(shown.at("changes").at(0).at("last_error"), "UNAVAILABLE");
+}
+
+TEST(ConsoleRoutes, AChangeOfLeaderIsKeptForAnHourWithTheTimeThatNobodyLed) {
+  base::FakeClock clock;
+  LeaderLog leaders(clock);
+  leaders.note({member(1, 4, true), member(2, 4, false)});
+  clock.advance(1'000);
+  leaders.note({member(1, 4, true), member(2, 4, false)});
+  clock.advance(700);
+  leaders.note({member(2, 4, false)});
+  clock.advance(300);
+  leaders.note({member(1, 4, true), member(2, 5, true)});  // the first was cut off
+  const auto changes = leaders.last_hour();
+  ASSERT_EQ(changes.size(), 2u);
+  EXPECT_EQ(fields(leader_json(changes[0])), described("LeaderChange"));
+  EXPECT_TRUE(leader_json(changes[0]).at("after").is_null());
+  EXPECT_EQ(changes[1].leader, 2u);
+  EXPECT_EQ(changes[1].after, 1u);
+  EXPECT_EQ(changes[1].vacant_ms, 1'000);
+  clock.advance(LeaderLog::kKeptMs);
+  EXPECT_TRUE(leaders.last_hour().empty());
+}
+
+TEST(ConsoleRoutes, AnOrdersLogHasItsLinesAndTheWarningsOfItsTime) {
+  const base::SystemClock clock;
+  const base::WallMs now_ms = clock.wall_ms();
+  const auto folder =
+      std::filesystem::temp_directory_path() / ("order_log." + std::to_string(getpid()));
+  std::filesystem::create_directories(folder);
+  const auto at = [now_ms](base::DurationMs ago_ms) {
+    return base::format_rfc3339(now_ms - ago_ms);
+  };
+  std::ofstream(folder / "payment.log")
+      << "ts=" << at(60'000) << " level=warning service=payment event=database_lost\n"
+      << "ts=" << at(5'000) << " level=info service=payment event=listening port=1\n"
+      << "ts=" << at(4'000) << " level=warning service=payment event=slow order_id=ord_other\n"
+      << "ts=" << at(3'000) << " level=warning service=payment event=database_lost\n"
+      << "-- " << at(1'000) << " killed by signal 9 (Killed)\n"
+      << "what a library says\n";
+  std::ofstream(folder / "executor.log.1")
+      << "ts=" << at(2'000)
+      << " level=info service=order_executor event=parked order_id=" << kShownOrder.value
+      << " reason=x\n";
+  const auto lines = read_order_log(folder, kShownOrder, now_ms - 10'000, now_ms);
+  std::filesystem::remove_all(folder);
+  std::vector<std::string> told;
+  for (const LogLine& line : lines) {
+    told.push_back(line.service + " " + line.event);
+    EXPECT_EQ(fields(log_line_json(line)), described("LogLine"));
+  }
+  EXPECT_THAT(told, ElementsAre("payment database_lost", "executor parked", "payment supervisor"));
+}
+
+TEST(ConsoleRoutes, AttemptsThatCameToNothingHaveTheirOwnEvents) {
+  causality::History door("orchestrator-1");
+  door.local("received");
+  auto events = causality::decode_bundles(causality::bundle(door.host(), door.take()));
+  const json::Object shown = attempt_json({1, causality::make_timeline(*events)});
+  EXPECT_EQ(fields(shown), described("Attempt"));
+  EXPECT_EQ(shown.at("events").at(0).at("event"), "received");
+}
+
+}  // namespace
+}  // namespace bookstore::orchestrator

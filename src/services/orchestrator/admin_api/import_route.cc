@@ -1,0 +1,159 @@
+#include "orchestrator/admin_api/import_route.h"
+
+#include <algorithm>
+#include <atomic>
+#include <utility>
+
+#include "base/status.h"
+#include "catalogue/import/import.h"
+#include "catalogue/import/text_encoding.h"
+#include "catalogue/price.h"
+#include "json/json.h"
+#include "orchestrator/auth/admin_auth.h"
+#include "orchestrator/middleware/database_dispatch.h"
+#include "orchestrator/middleware/problems.h"
+#include "orchestrator/middleware/request_headers.h"
+#include "telemetry/log.h"
+
+namespace bookstore::orchestrator {
+namespace {
+
+using ExchangePtr = std::shared_ptr<http::Exchange>;
+
+constexpr char kPath[] = "/admin/v1/catalogue/import";
+constexpr size_t kListedMax = 200;  // of each list; the numbers are of all
+
+// One at a time: two would wait for each other's rows, and take the threads that shoppers need.
+class Turn {
+ public:
+  static std::shared_ptr<Turn> take(const std::shared_ptr<std::atomic<bool>>& taken) {
+    if (taken->exchange(true)) return nullptr;
+    return std::make_shared<Turn>(taken);
+  }
+  explicit Turn(std::shared_ptr<std::atomic<bool>> taken) : taken_(std::move(taken)) {}
+  ~Turn() { end(); }
+  void end() {
+    if (std::exchange(held_, false)) *taken_ = false;
+  }
+  Turn(const Turn&) = delete;
+  Turn& operator=(const Turn&) = delete;
+
+ private:
+  const std::shared_ptr<std::atomic<bool>> taken_;
+  bool held_ = true;
+};
+
+template <class Item, class ToJson>
+json::Array first_of(const std::vector<Item>& items, ToJson to_json) {
+  json::Array array;
+  for (size_t i = 0; i < std::min(items.size(), kListedMax); ++i)
+    array.push_back(to_json(items[i]));
+  return array;
+}
+
+json::Object report_json(const catalogue::ImportReport& report, bool dry_run,
+                         const std::string& remark) {
+  const auto text = [](const std::string& each) { return json::Value(each); };
+  return {
+      {"dry_run", dry_run},
+      {"inserted", report.inserted},
+      {"changed", report.changed},
+      {"unchanged", report.unchanged},
+      {"refused", report.bad.size()},
+      {"recounted", report.recounts.size()},
+      {"counted_since", report.counted_since},
+      {"as_before", report.as_before},
+      {"covers", report.covers},
+      {"problems",
+       first_of(
+           report.bad,
+           [](const catalogue::BadLine& bad) -> json::Value {
+             return json::Object{{"line", bad.line}, {"reason", bad.reason}, {"book", bad.book}};
+           })},
+      {"changes", first_of(report.changes, text)},
+      {"recounts", first_of(report.recounts,
+                            [](const catalogue::Recount& book) -> json::Value {
+                              return json::Object{{"book_id", book.book_id},
+                                                  {"free_before", book.free_before},
+                                                  {"free_after", book.free_after}};
+                            })},
+      {"ignored_columns", first_of(report.ignored, text)},
+      {"remark", remark}};
+}
+
+// Empty: the query is wrong and has been refused.
+std::optional<catalogue::ImportRule> read_rule(const Shop& shop, http::Exchange& exchange) {
+  catalogue::ImportRule rule;
+  std::vector<http::ProblemError> errors;
+  for (const auto& [name, value] : exchange.request().query) {
+    if (name == "dry_run" && (value == "true" || value == "false")) {
+      rule.check = value == "true";
+    } else if (name == "recount" && (value == "true" || value == "false")) {
+      rule.recount = value == "true";
+    } else if (name == "counted_at_ms") {
+      rule.counted_at_ms = parse_number(value, 1, shop.clock.wall_ms());
+      if (!rule.counted_at_ms)
+        errors.push_back({"query:" + name, "invalid", "A time in the past."});
+    } else if (name == "currency") {
+      const auto currency = catalogue::read_currency(value);
+      if (!currency) errors.push_back({"query:" + name, "invalid", "A code such as EUR."});
+      rule.currency = currency.value_or("");
+    } else {
+      errors.push_back(
+          {"query", "unknown", "There are dry_run, recount, counted_at_ms and currency."});
+    }
+  }
+  if (errors.empty()) return rule;
+  refuse(exchange, "invalid_parameter", "", std::move(errors));
+  return std::nullopt;
+}
+
+void import(const Shop& shop, const ExchangePtr& exchange, const catalogue::ImportRule& rule,
+            Turn& turn) {
+  const catalogue::DecodedText decoded = catalogue::decode_text(exchange->take_body());
+  const auto report =
+      decoded.error.empty()
+          ? catalogue::import_csv(
+                decoded.text, shop.pool, shop.clock, [](const base::Progress&) {}, rule)
+          : absl::StatusOr<catalogue::ImportReport>(absl::InvalidArgumentError(decoded.error));
+  turn.end();  // before the answer: whoever has it may send the next one
+  if (absl::IsInvalidArgument(report.status())) {
+    return refuse(*exchange, "validation_failed", base::str(report.status().message()));
+  }
+  if (!report.ok()) return refuse_read(*exchange, report.status());
+  if (!rule.check) {
+    telemetry::log(telemetry::Level::kInfo, "operator_action",
+                   {{"action", "import"},
+                    {"inserted", std::to_string(report->inserted)},
+                    {"changed", std::to_string(report->changed)},
+                    {"recounted", std::to_string(report->recounts.size())},
+                    {"refused", std::to_string(report->bad.size())}});
+  }
+  exchange->respond(http::json_response(200, report_json(*report, rule.check, decoded.remark)));
+}
+
+}  // namespace
+
+void add_import_route(AdminRouter& router, const Shop& shop) {
+  router.add(
+      "POST", kPath,
+      [&shop, taken = std::make_shared<std::atomic<bool>>(false)](const ExchangePtr& exchange) {
+        const auto rule = read_rule(shop, *exchange);
+        if (!rule) return;
+        auto turn = Turn::take(taken);
+        if (turn == nullptr) {
+          return refuse(*exchange, "overloaded", "Another table is being imported.");
+        }
+        on_database(shop, exchange, [&shop, exchange, rule = *rule, turn = std::move(turn)] {
+          import(shop, exchange, rule, *turn);
+        });
+      });
+}
+
+http::BodyRule import_body_rule(const Shop& shop) {
+  return [&shop](const http::Request& request) -> size_t {
+    return request.path == kPath && is_operator(shop, request) ? kImportBytesMax : 0;
+  };
+}
+
+}  // namespace bookstore::orchestrator

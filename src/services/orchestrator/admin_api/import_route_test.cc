@@ -1,0 +1,75 @@
+#include "orchestrator/admin_api/import_route.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "tests/fakes/orchestrator/api_fixture.h"
+
+namespace bookstore::orchestrator {
+namespace {
+
+using ::testing::HasSubstr;
+
+constexpr char kPath[] = "/admin/v1/catalogue/import";
+// With the mark that spreadsheets put in front; the last line has no price.
+constexpr char kTable[] =
+    "\xef\xbb\xbfid,title,price,stock\ndune,Dune,15.99,12\nemma,Emma,8.50,3\nnot,Priced,x,1\n";
+
+class ImportRoute : public ApiTest {
+ protected:
+  http::Response import(const std::string& table, const std::string& query = "") {
+    return send("POST", kPath + query,
+                {{"Authorization", operator_bearer()}, {"Content-Type", "text/csv"}}, table);
+  }
+  static int64_t price_of_dune() {
+    return sql("SELECT price_minor FROM catalogue.book WHERE book_id = 'dune'")[0].int64(
+        "price_minor");
+  }
+};
+
+TEST_F(ImportRoute, ACheckTellsAllAndSaysThatItIsOne) {
+  const std::string query = "?counted_at_ms=" + std::to_string(clock_.wall_ms()) + "&currency=eur";
+  const auto checked = import(kTable, query + "&dry_run=true");
+  ASSERT_EQ(checked.status, 200) << checked.body;
+  const json::Value told = *json::parse(checked.body);
+  EXPECT_EQ(told.at("dry_run"), true);
+  EXPECT_EQ(told.at("inserted"), 1);
+  EXPECT_EQ(told.at("changed"), 1);
+  EXPECT_EQ(told.at("refused"), 1);
+  EXPECT_EQ(told.at("problems").at(0).at("line"), 4);
+  EXPECT_EQ(told.at("problems").at(0).at("book"), "Priced");
+  EXPECT_EQ(price_of_dune(), 1'299);
+  const auto done = import(kTable, query);
+  EXPECT_EQ(json::parse(done.body)->at("dry_run"), false);
+  EXPECT_EQ(price_of_dune(), 1'599);
+}
+
+TEST_F(ImportRoute, WhatIsNoTableIsRefusedWithItsReason) {
+  EXPECT_EQ(import(std::string("PK\x03\x04", 4) + std::string(50, '\0')).status, 422);
+  const auto answer = import("a,b\n1,2\n");
+  EXPECT_EQ(answer.status, 422);
+  EXPECT_THAT(answer.body, HasSubstr("title"));
+  for (const char* query :
+       {"?dry_run=yes", "?counted_at_ms=99999999999999", "?currency=%3F", "?dryrun=true"})
+    EXPECT_EQ(import(kTable, query).status, 400) << query;
+  TestDatabase::shared().let_in(false);
+  const int away = import(kTable, "?currency=EUR").status;
+  TestDatabase::shared().let_in(true);
+  EXPECT_EQ(away, 503);
+}
+
+TEST_F(ImportRoute, OnlyAnOperatorMaySendMuch) {
+  const http::BodyRule rule = import_body_rule(platform_->backends.shop);
+  http::Request head{
+      .method = "POST", .path = kPath, .headers = {{"Authorization", operator_bearer()}}};
+  EXPECT_EQ(rule(head), kImportBytesMax);
+  head.path = "/v1/checkout";
+  EXPECT_EQ(rule(head), 0u);
+  head.path = kPath;
+  head.headers = {};
+  EXPECT_EQ(rule(head), 0u);
+  EXPECT_EQ(serve(platform_->router, head)->answer().status, 401);
+}
+
+}  // namespace
+}  // namespace bookstore::orchestrator

@@ -1,0 +1,45 @@
+#include "orchestrator/admin_api/leader_history.h"
+
+namespace bookstore::orchestrator {
+
+void LeaderLog::note(const std::vector<executor_client::MemberStatus>& members) {
+  const base::WallMs now_ms = clock_.wall_ms();
+  uint64_t leader = 0, term = 0;
+  for (const auto& member : members) {
+    // One that was cut off may still believe in its own, older term.
+    if (!member.status.ok() || !member.status->leader() || member.status->term() <= term) continue;
+    leader = member.status->member();
+    term = member.status->term();
+  }
+  const std::lock_guard lock(mutex_);
+  if (leader == 0 || term < term_) return;
+  if (term > term_) {
+    changes_.push_back({.at_ms = now_ms,
+                        .leader = leader,
+                        .term = term,
+                        .after = leader_,
+                        .vacant_ms = leader_ == 0 ? 0 : now_ms - seen_ms_});
+    if (changes_.size() > kChangesMax) changes_.pop_front();
+  }
+  leader_ = leader;
+  term_ = term;
+  seen_ms_ = now_ms;
+  steady_ms_ = clock_.steady_ms();
+}
+
+base::DurationMs LeaderLog::unseen_ms() const {
+  const std::lock_guard lock(mutex_);
+  return clock_.steady_ms() - steady_ms_;
+}
+
+std::vector<LeaderLog::Change> LeaderLog::last_hour() const {
+  const base::WallMs now_ms = clock_.wall_ms();
+  const std::lock_guard lock(mutex_);
+  std::vector<Change> changes;
+  for (const Change& change : changes_) {
+    if (change.at_ms > now_ms - kKeptMs) changes.push_back(change);
+  }
+  return changes;
+}
+
+}  // namespace bookstore::orchestrator

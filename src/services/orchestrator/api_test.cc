@@ -1,0 +1,255 @@
+// The API as a client sees it, over a real socket.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <future>
+
+#include "base/bytes.h"
+#include "http/client.h"
+#include "orchestrator/health/platform_key_check.h"
+#include "telemetry/log.h"
+#include "tests/fakes/orchestrator/api_fixture.h"
+
+namespace bookstore::orchestrator {
+namespace {
+
+using ::testing::HasSubstr;
+using ::testing::Not;
+
+constexpr char kKey[] = "the-key-of-one-purchase";
+
+class HttpApiTest : public ApiTest {
+ protected:
+  void SetUp() override {
+    ApiTest::SetUp();
+    if (!IsSkipped()) client_.emplace("127.0.0.1", platform_->listen(), clock_);
+  }
+  http::Response send(const std::string& method, const std::string& target,
+                      http::Headers headers = {}, const std::string& body = "") override {
+    if (!body.empty()) headers.set("Content-Type", "application/json");
+    const auto response = client_->request(method, target, std::move(headers), body,
+                                           base::Deadline::after(clock_, 40'000));
+    EXPECT_TRUE(response.ok()) << base::describe(response.status());
+    return response.value_or(http::Response{.status = 0});
+  }
+
+  std::optional<http::Client> client_;
+};
+
+TEST_F(HttpApiTest, AnAcceptedOrderCanBeReadWhereLocationSays) {
+  const http::Response accepted = checkout(cart());
+  ASSERT_EQ(accepted.status, 202) << accepted.body;
+  EXPECT_EQ(accepted.headers.get("Retry-After"), "1");
+  EXPECT_EQ(accepted.headers.get("Location"), "/v1/orders/" + id_of(accepted));
+  project(id_of(accepted), orders::State::kAccepted);
+  const http::Response read = send("GET", std::string(accepted.headers.get("Location")));
+  EXPECT_EQ(read.status, 200);
+  EXPECT_EQ(read.headers.get("ETag"), accepted.headers.get("ETag"));
+  EXPECT_THAT(read.body, HasSubstr("\"status\":\"accepted\""));
+  EXPECT_THAT(read.body, HasSubstr("\"totals\":{\"grand\":{\"currency\":\"EUR\",\"minor\":2598}}"));
+  EXPECT_THAT(read.body, HasSubstr("\"vector_clock\":{\"fraud\":"));
+  EXPECT_EQ(send("GET", std::string(accepted.headers.get("Location")),
+                 {{"If-None-Match", std::string(read.headers.get("ETag"))}})
+                .status,
+            304);
+}
+
+TEST_F(HttpApiTest, TheSameKeyGivesTheSameBytes) {
+  const http::Response first = checkout(cart(), kKey);
+  const http::Response again = checkout(cart(), kKey);
+  EXPECT_EQ(first.body, again.body);
+  EXPECT_FALSE(first.headers.has("Idempotency-Replayed"));
+  EXPECT_EQ(again.headers.get("Idempotency-Replayed"), "true");
+  for (const char* name : {"Location", "ETag", "Retry-After", "Content-Type"}) {
+    EXPECT_EQ(first.headers.get(name), again.headers.get(name)) << name;
+  }
+  EXPECT_EQ(platform_->services.submits(), 1u);
+
+  json::Object other = cart();
+  other["shipping_class"] = "economy";
+  const http::Response reused = checkout(other, kKey);
+  EXPECT_EQ(reused.status, 409) << "nobody knows yet whether the first is sold";
+  EXPECT_THAT(reused.body, HasSubstr("\"code\":\"in_progress\""));
+}
+
+// The first answer of a shopper nobody knows names them from then on, and nothing that is kept
+// does.
+TEST_F(HttpApiTest, TheTokenOfAnOrderIsItsShoppersAndIsKeptNowhere) {
+  std::mutex mutex;
+  std::string log;
+  telemetry::set_log_sink([&](const std::string& line) {
+    const std::lock_guard lock(mutex);
+    log += line + "\n";
+  });
+  telemetry::init_log("test", telemetry::Level::kDebug);
+  const std::string token = token_of(checkout(cart(), "the-key-of-first-0001"));
+  const std::string bearer = "Bearer " + token;
+  const http::Response second = checkout(cart(), "the-key-of-second-0001", bearer);
+  const http::Response third = checkout(cart(), "the-key-of-third-0001");
+  const http::Response forged = checkout(cart(), "the-key-of-forged-0001", bearer + "0");
+  telemetry::set_log_sink(nullptr);
+
+  const auto customer_of = [&](const std::string& shown) {
+    return platform_->backends.customer_tokens.customer_of(shown, clock_.wall_ms());
+  };
+  ASSERT_TRUE(customer_of(token).has_value()) << token;
+  EXPECT_EQ(customer_of(token_of(second)), customer_of(token));
+  EXPECT_NE(customer_of(token_of(third)), customer_of(token))
+      << "the same address without the token is nobody we know";
+  EXPECT_EQ(forged.status, 202) << "whoever has lost their token may still buy";
+  EXPECT_NE(customer_of(token_of(forged)), customer_of(token)) << "as somebody new";
+  EXPECT_EQ(sql("SELECT DISTINCT customer_id FROM orders.orders").rows(), 3u);
+
+  const std::string signature = token.substr(token.rfind('.') + 1);
+  EXPECT_THAT(log, Not(HasSubstr(signature)));
+  for (const char* table : {"orders.orders", "orders.idempotency_key", "orders.event"}) {
+    for (const postgres::Row& row :
+         sql(std::string("SELECT t::text AS row FROM ") + table + " t")) {
+      EXPECT_THAT(row.text("row"), Not(HasSubstr(signature))) << table;
+      EXPECT_THAT(row.text("row"), Not(HasSubstr(base::to_hex(signature)))) << table;
+    }
+  }
+  EXPECT_THAT(send("GET", "/v1/orders/" + id_of(second)).body, Not(HasSubstr("customer_token")));
+}
+
+// A client that lost the answer may have lost the token, too, or got another one meanwhile.
+TEST_F(HttpApiTest, AReplayGivesTheSameTokenWhateverTokenItCameWith) {
+  const http::Response first = checkout(cart(), "the-key-of-one-0001");
+  const http::Response other = checkout(cart(), "the-key-of-two-0001");
+  for (const std::string& authorization : {std::string(), "Bearer " + token_of(other)}) {
+    const http::Response again = checkout(cart(), "the-key-of-one-0001", authorization);
+    EXPECT_EQ(again.headers.get("Idempotency-Replayed"), "true");
+    EXPECT_EQ(again.body, first.body);
+  }
+}
+
+TEST_F(HttpApiTest, APriceIsTheCataloguesAndAnotherTotalIsAConflict) {
+  json::Object body = cart();
+  body["expected_total"] = {{"currency", "EUR"}, {"minor", 1}};
+  const http::Response conflict = checkout(body);
+  EXPECT_EQ(conflict.status, 409);
+  EXPECT_THAT(conflict.body, HasSubstr("\"code\":\"total_mismatch\""));
+  body["expected_total"] = {{"currency", "EUR"}, {"minor", 2'598}};
+  EXPECT_EQ(checkout(body).status, 202);
+}
+
+TEST_F(HttpApiTest, WithoutAKeyNothingIsOrdered) {
+  const http::Response response = send("POST", "/v1/checkout", {}, json::write(cart()));
+  EXPECT_EQ(response.status, 400);
+  EXPECT_THAT(response.body, HasSubstr("\"code\":\"idempotency_key_missing\""));
+  EXPECT_EQ(sql("SELECT 1 FROM orders.orders").rows(), 0u);
+}
+
+TEST_F(HttpApiTest, FraudHearsOfACardThatWasRefusedAndOfNothingElse) {
+  std::promise<std::string> told;
+  platform_->services.set([&](checkout::FakeServices::Answers& answers) {
+    answers.report = [&](rpc::ServerCall&, const contracts::fraud::ReportRequest& request) {
+      told.set_value(request.declined_order_ids(0));
+      return contracts::fraud::ReportReply();
+    };
+  });
+  const std::string sold_out = id_of(checkout(cart(), "the-key-of-sold-out-0001"));
+  const std::string refused = id_of(checkout(cart(), "the-key-of-refused-0001"));
+  await_news();
+  for (const orders::State state : {orders::State::kExecuting, orders::State::kFailed}) {
+    const bool failed = state == orders::State::kFailed;
+    project(sold_out, state, failed ? "insufficient_stock" : "");
+    project(refused, state, failed ? "insufficient_funds" : "");
+  }
+  auto order_id = told.get_future();
+  ASSERT_EQ(order_id.wait_for(std::chrono::seconds(20)), std::future_status::ready);
+  EXPECT_EQ(order_id.get(), refused);
+}
+
+TEST_F(HttpApiTest, TheCardIsInNoLogLineAndNoRow) {
+  std::mutex mutex;
+  std::string log;
+  telemetry::set_log_sink([&](const std::string& line) {
+    const std::lock_guard lock(mutex);
+    log += line + "\n";
+  });
+  telemetry::init_log("test", telemetry::Level::kDebug);
+  EXPECT_EQ(checkout(cart(), "the-key-of-good-0001").status, 202);
+  json::Object wrong = cart();
+  wrong["card"].as_object()["expiry_month"] = 13;
+  EXPECT_EQ(checkout(wrong, "the-key-of-wrong-0001").status, 422);
+  platform_->services.set([](checkout::FakeServices::Answers& answers) {
+    answers.tokenise = [](rpc::ServerCall&, const contracts::payment::TokeniseRequest&)
+        -> absl::StatusOr<contracts::payment::TokeniseReply> {
+      return absl::UnavailableError("the vault is down");
+    };
+  });
+  EXPECT_EQ(checkout(cart(), "no vault").status, 400);  // a blank is not for keys
+  EXPECT_EQ(checkout(cart(), "the-key-of-no-vault-0001").status, 503);
+  telemetry::set_log_sink(nullptr);
+
+  EXPECT_THAT(log, Not(HasSubstr(kCardNumber)));
+  for (const char* table :
+       {"orders.orders", "orders.order_line", "orders.idempotency_key", "orders.event"}) {
+    for (const postgres::Row& row :
+         sql(std::string("SELECT t::text AS row FROM ") + table + " t")) {
+      EXPECT_THAT(row.text("row"), Not(HasSubstr(kCardNumber))) << table;
+      EXPECT_THAT(row.text("row"), Not(HasSubstr(base::to_hex(kCardNumber)))) << table;
+    }
+  }
+}
+
+TEST_F(HttpApiTest, BooksAreListedAndMetricsCountIt) {
+  EXPECT_THAT(send("GET", "/v1/books").body, HasSubstr("\"title\":\"Dune\""));
+  EXPECT_EQ(send("GET", "/v1/books/dune").status, 200);
+  EXPECT_EQ(send("GET", "/v1/books/emma").status, 404);
+  EXPECT_EQ(send("GET", "/v1/books?cursor=never-given").status, 400);
+  EXPECT_EQ(send("GET", "/v1/books/dune/similar").status, 200);
+  // The service behind has no vectors here, so words alone do.
+  const http::Response found = send("GET", "/v1/books?q=D%C3%BAne&in_stock=false");
+  EXPECT_EQ(found.status, 200);
+  EXPECT_THAT(found.body, HasSubstr("\"title\":\"Dune\""));
+  EXPECT_THAT(found.body, HasSubstr("\"degraded\":[\"semantic\"]"));
+  EXPECT_THAT(send("GET", "/v1/books?q=dune&language=fr&mode=keyword").body,
+              HasSubstr("\"items\":[],\"next_cursor\":null,\"total\":0"));
+  checkout(cart());
+  const std::string metrics = send("GET", "/metrics").body;
+  EXPECT_THAT(metrics, HasSubstr("bookstore_checkouts_total{outcome=\"accepted\"} 1"));
+  EXPECT_THAT(
+      metrics,
+      HasSubstr("bookstore_http_requests_total{route=\"/v1/books/{id}\",status=\"404\"} 1"));
+}
+
+TEST_F(HttpApiTest, ADatabaseBelongsToOnePlatformKey) {
+  sql("TRUNCATE payment.key_check");
+  const crypto::Secret other(std::string(32, 'o'));
+  EXPECT_TRUE(check_platform_key(platform_->backends.pool, platform_->key).ok())
+      << "the first leaves its own";
+  EXPECT_TRUE(check_platform_key(platform_->backends.pool, platform_->key).ok());
+  EXPECT_EQ(check_platform_key(platform_->backends.pool, other).code(),
+            absl::StatusCode::kFailedPrecondition);
+  sql("TRUNCATE payment.key_check");
+}
+
+// Another orchestrator rejects the order; this one hears of it through the database.
+TEST_F(HttpApiTest, AWaitHearsOfAnOrderThatAnotherOrchestratorRejected) {
+  const std::string id = order_in_review();
+  await_news();
+  std::thread other([&] {
+    while (platform_->backends.waits.waiting() == 0) std::this_thread::yield();
+    const orders::ReviewDecision declined{.order_id = {id},
+                                          .revision = 2,
+                                          .to = orders::State::kRejected,
+                                          .reason = std::string(orders::kReasonReviewDeclined),
+                                          .by = "another",
+                                          .note = "",
+                                          .clock = ""};
+    const auto decided =
+        platform_->backends.orders.decide_review(declined, TestDatabase::shared().deadline());
+    EXPECT_TRUE(decided.ok() && decided->has_value()) << decided.status();
+  });
+  const base::SteadyMs began_ms = clock_.steady_ms();
+  const http::Response heard =
+      send("GET", "/v1/orders/" + id, {{"Prefer", "wait=30"}, {"If-None-Match", "\"2\""}});
+  other.join();
+  EXPECT_THAT(heard.body, HasSubstr("\"status\":\"rejected\""));
+  EXPECT_LT(clock_.steady_ms() - began_ms, 20'000);
+}
+
+}  // namespace
+}  // namespace bookstore::orchestrator

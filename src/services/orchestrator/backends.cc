@@ -1,0 +1,79 @@
+#include "orchestrator/backends.h"
+
+#include <utility>
+
+namespace bookstore::orchestrator {
+namespace {
+
+constexpr int kNewOrders = 8;  // niceness: accepted orders go first (platform/service_specs.cc)
+
+}  // namespace
+
+Backends::Backends(const Options& options, const crypto::Secret& platform_key,
+                   std::shared_ptr<const AdminToken> admin_token,
+                   const process::Readiness& readiness, const base::Clock& clock,
+                   base::Random& random)
+    : pool({options.database, static_cast<size_t>(options.database_threads) + 4}, clock),
+      searches(postgres::pool_for_searches(options.database), clock),
+      forced_breakers(pool, resilience::PolicyInForce::of_process()),
+      orders(pool),
+      histories({}, pool),
+      catalogue(pool),
+      database_limit(resilience::AdaptiveLimit::of_pool(
+          static_cast<size_t>(options.database_threads), static_cast<size_t>(options.queue))),
+      database("database", static_cast<size_t>(options.database_threads),
+               static_cast<size_t>(options.queue)),
+      checkouts("checkout", static_cast<size_t>(options.checkouts), 0, kNewOrders),
+      verification({"verification", options.verification}, clock, random),
+      fraud({"fraud", options.fraud}, clock, random),
+      suggestions({"suggestions", options.suggestions}, clock, random),
+      payment({"payment", options.payment}, clock, random),
+      executor({.members = options.executor}, clock, random),
+      runner(options.runner, {.verification = verification,
+                              .fraud = fraud,
+                              .suggestions = suggestions,
+                              .payment = payment,
+                              .executor = executor,
+                              .orders = orders,
+                              .histories = histories,
+                              .pool = pool,
+                              .platform_key = platform_key,
+                              .threads = checkouts,
+                              .clock = clock,
+                              .random = random}),
+      meter(clock),
+      leaders(clock),
+      keys(platform_key),
+      customer_tokens(platform_key),
+      shop{.runner = runner,
+           .meter = meter,
+           .orders = orders,
+           .catalogue = catalogue,
+           .filter_counter = std::make_shared<catalogue::FilterCounter>(pool, database),
+           .pool = pool,
+           .searches = searches,
+           .database_limit = database_limit,
+           .database = database,
+           .executor = executor,
+           .suggestions = suggestions,
+           .services = {&verification, &payment, &fraud, &suggestions},
+           .leaders = leaders,
+           .policies = &resilience::PolicyInForce::of_process(),
+           .forced_breakers = forced_breakers,
+           .clock = clock,
+           .keys = keys,
+           .customer_tokens = customer_tokens,
+           .admin_token = std::move(admin_token),
+           .trusted_proxies = options.trusted_proxies,
+           .logs = options.logs,
+           .play = options.play},
+      overview(shop, readiness),
+      waits({.orders = orders, .database = database, .clock = clock}),
+      moves(options.database, waits, runner, clock) {}
+
+void Backends::stop_waits() {
+  waits.stop();
+  overview.stop();
+}
+
+}  // namespace bookstore::orchestrator

@@ -1,0 +1,228 @@
+// GET /v1/books?q=: what is made of the answers of the database and of the suggestions.
+#include "orchestrator/catalogue_api/book_search.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "tests/fakes/orchestrator/api_fixture.h"
+
+namespace bookstore::orchestrator {
+namespace {
+
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+using ::testing::IsEmpty;
+using ::testing::Not;
+using Ids = std::vector<std::string>;
+using contracts::suggestions::SearchReply;
+using contracts::suggestions::SearchRequest;
+
+// Two books have the word, and meaning finds the second and a third.
+class BookSearchTest : public ApiTest {
+ protected:
+  void SetUp() override {
+    ApiTest::SetUp();
+    if (IsSkipped()) return;
+    catalogue::Book stories = book("b", "Sea Stories", "Ann Moss");
+    stories.language = "es";
+    put({book("a", "Sea", "Jon Grey"), stories, book("c", "Whales", "Eve Hill")});
+    mean(reply_of({{"c", 0.8}, {"b", 0.7}}));
+  }
+  static SearchReply reply_of(const std::vector<std::pair<std::string, double>>& hits) {
+    SearchReply reply;
+    for (const auto& [id, similarity] : hits) {
+      auto* hit = reply.add_hits();
+      hit->set_book_id(id);
+      hit->set_similarity(similarity);
+    }
+    reply.set_complete(true);
+    return reply;
+  }
+  void mean(absl::StatusOr<SearchReply> reply) {
+    platform_->services.set([&](checkout::FakeServices::Answers& answers) {
+      answers.search = [this, reply](rpc::ServerCall&, const SearchRequest& request) {
+        const std::lock_guard lock(mutex_);
+        meant_.push_back(request);
+        return request.has_language() ? absl::StatusOr<SearchReply>(reply_of({{"b", 0.7}})) : reply;
+      };
+    });
+  }
+  struct Answer {
+    Ids ids, degraded;
+    std::string next_cursor;
+  };
+  Answer ask(const std::string& parameters) {
+    const http::Response response = get("/v1/books?" + parameters);
+    EXPECT_EQ(response.status, 200) << parameters << ": " << response.body;
+    const auto body = json::parse(response.body);
+    Answer answer;
+    if (!body.ok()) return answer;
+    for (const auto& item : body->at("items").as_array())
+      answer.ids.emplace_back(item.at("id").as_string());
+    for (const auto& part : body->at("degraded").as_array())
+      answer.degraded.emplace_back(part.as_string());
+    if (body->at("next_cursor").is_string())
+      answer.next_cursor = std::string(body->at("next_cursor").as_string());
+    return answer;
+  }
+
+  std::mutex mutex_;  // guards meant_
+  std::vector<SearchRequest> meant_;
+};
+
+TEST_F(BookSearchTest, WordsAndMeaningAreFusedUnlessOneIsAskedFor) {
+  EXPECT_THAT(ask("q=sea").ids, ElementsAre("a", "b", "c"));
+  EXPECT_THAT(ask("q=sea&mode=hybrid").ids, ElementsAre("a", "b", "c"));
+  EXPECT_THAT(ask("q=sea&mode=keyword").ids, ElementsAre("a", "b"));
+  EXPECT_THAT(ask("q=sea&mode=semantic").ids, ElementsAre("c", "b"));
+  EXPECT_THAT(ask("q=sea").degraded, IsEmpty());
+}
+
+TEST_F(BookSearchTest, MeaningIsAskedWithTheSameFiltersAndOnceWithout) {
+  ask("q=%20the%20sea&language=en&subject=war&max_price=5&in_stock=true&author=London");
+  const std::lock_guard lock(mutex_);
+  ASSERT_EQ(meant_.size(), 2u);
+  const SearchRequest& filtered = meant_[meant_[0].has_language() ? 0 : 1];
+  const SearchRequest& wide = meant_[meant_[0].has_language() ? 1 : 0];
+  EXPECT_EQ(filtered.author(), "London");
+  EXPECT_EQ(filtered.question(), "the sea");
+  EXPECT_EQ(filtered.language(), "en");
+  EXPECT_EQ(filtered.subject(), "war");
+  EXPECT_EQ(filtered.price_minor_max(), 5);
+  EXPECT_TRUE(filtered.in_stock());
+  EXPECT_EQ(wide.question(), "the sea");
+  EXPECT_FALSE(wide.has_language());
+  EXPECT_FALSE(wide.has_price_minor_max());
+}
+
+TEST_F(BookSearchTest, FiltersAreCountedAmongAllAnswersToTheQuestion) {
+  const auto counted = [this](const std::string& parameters) {
+    return *json::parse(get("/v1/books?" + parameters).body);
+  };
+  EXPECT_EQ(counted("q=sea&limit=1").at("total"), 3);
+  const json::Value spanish = counted("q=sea&language=es");
+  EXPECT_EQ(spanish.at("total"), 1);
+  EXPECT_EQ(spanish.at("counts").at("language"), *json::parse(R"([["en",2],["es",1]])"))
+      << "also those in other languages";
+}
+
+TEST_F(BookSearchTest, WithoutTheServiceWordsAnswerAndSaySo) {
+  mean(absl::UnavailableError("down"));
+  for (const char* mode : {"hybrid", "semantic"}) {
+    const Answer answer = ask(std::string("q=sea&mode=") + mode);
+    EXPECT_THAT(answer.ids, ElementsAre("a", "b")) << mode;
+    EXPECT_THAT(answer.degraded, ElementsAre("semantic")) << mode;
+  }
+  EXPECT_THAT(ask("q=sea&mode=keyword").degraded, IsEmpty()) << "nothing is missing there";
+}
+
+TEST_F(BookSearchTest, WhileSomeBooksHaveNoVectorWordsHelpOutAndItSaysSo) {
+  SearchReply incomplete = reply_of({{"c", 0.8}});
+  incomplete.set_complete(false);
+  mean(incomplete);
+  const Answer answer = ask("q=sea&mode=semantic");
+  EXPECT_THAT(answer.ids, ElementsAre("a", "b", "c"));
+  EXPECT_THAT(answer.degraded, ElementsAre("semantic"));
+}
+
+TEST_F(BookSearchTest, WhereNoBookAnswersWhatIsNearComesApart) {
+  mean(reply_of({{"c", 0.25}, {"b", 0.22}}));
+  const auto body = json::parse(get("/v1/books?q=sea&max_price=1").body);
+  ASSERT_TRUE(body.ok());
+  EXPECT_TRUE(body->at("items").as_array().empty());
+  EXPECT_TRUE(body->at("next_cursor").is_null());
+  ASSERT_EQ(body->at("suggestions").as_array().size(), 2u);
+  EXPECT_EQ(body->at("suggestions").at(0).at("book").at("id").as_string(), "c");
+  EXPECT_EQ(body->at("suggestions").at(0).at("reason").as_string(), "near in meaning");
+  EXPECT_THAT(get("/v1/books?q=xqzvwk").body, Not(HasSubstr("suggestions")))
+      << "letters without sense are near to nothing";
+}
+
+TEST_F(BookSearchTest, AQuestionThatWasReadOtherwiseSaysHow) {
+  put({book("big", "Nineteen Eighty-Four", "George Orwell")});
+  EXPECT_THAT(get("/v1/books?q=sea").body, Not(HasSubstr("did_you_mean")));
+  EXPECT_THAT(get("/v1/books?q=1984").body, HasSubstr(R"("did_you_mean":"nineteen eighty four")"));
+}
+
+TEST_F(BookSearchTest, AnswersAreSortedAsAWholeAndPagesHaveNumbers) {
+  EXPECT_THAT(ask("q=sea&sort=-title").ids, ElementsAre("b", "a"))
+      << "c is near in meaning alone: who sorts wants what was asked for";
+  const Answer first = ask("q=sea&sort=-title&limit=1");
+  EXPECT_THAT(first.ids, ElementsAre("b"));
+  EXPECT_THAT(ask("q=sea&sort=-title&limit=1&cursor=" + first.next_cursor).ids, ElementsAre("a"));
+  EXPECT_THAT(ask("q=sea&limit=2&page=2").ids, ElementsAre("c"));
+  EXPECT_THAT(ask("q=sea&limit=2&page=3").ids, IsEmpty());
+  EXPECT_THAT(ask("q=sea&limit=100&page=1000000").ids, IsEmpty());
+}
+
+TEST_F(BookSearchTest, AnIsbnHasNoMeaning) {
+  catalogue::Book dune = book("dune", "Dune", "Frank Herbert");
+  dune.isbn13 = "9780441013593";
+  put({dune});
+  const Answer answer = ask("q=0-441-01359-7");
+  EXPECT_THAT(answer.ids, ElementsAre("dune"));
+  EXPECT_THAT(answer.degraded, IsEmpty());
+  const std::lock_guard lock(mutex_);
+  EXPECT_TRUE(meant_.empty());
+}
+
+TEST_F(BookSearchTest, PagesFollowOnAndTheLastLeadsToNone) {
+  Ids seen;
+  std::string cursor;
+  do {
+    const Answer answer = ask("q=sea&limit=1" + (cursor.empty() ? "" : "&cursor=" + cursor));
+    seen.insert(seen.end(), answer.ids.begin(), answer.ids.end());
+    cursor = answer.next_cursor;
+  } while (!cursor.empty() && seen.size() < 10);
+  EXPECT_THAT(seen, ElementsAre("a", "b", "c"));
+  EXPECT_THAT(std::string(get("/v1/books?q=sea&limit=1").headers.get("Link")),
+              HasSubstr("</v1/books?q=sea&limit=1&cursor="));
+}
+
+TEST_F(BookSearchTest, ADegradedFirstPageIsFollowedByPagesOfTheSameKind) {
+  mean(absl::UnavailableError("down"));
+  const Answer first = ask("q=sea&limit=1");
+  mean(reply_of({{"c", 0.8}, {"b", 0.7}}));  // the service is back
+  const Answer second = ask("q=sea&limit=1&cursor=" + first.next_cursor);
+  EXPECT_THAT(first.ids, ElementsAre("a"));
+  EXPECT_THAT(second.ids, ElementsAre("b")) << "no book twice, none left out";
+  EXPECT_THAT(second.degraded, ElementsAre("semantic"));
+}
+
+TEST_F(BookSearchTest, ACursorBelongsToItsQuestion) {
+  const std::string cursor = ask("q=sea&limit=1").next_cursor;
+  for (const std::string& other : {"q=see&cursor=" + cursor, "q=sea&mode=keyword&cursor=" + cursor,
+                                   "q=sea&language=en&cursor=" + cursor, "cursor=" + cursor + "!",
+                                   std::string("q=sea&cursor=b2")}) {
+    const http::Response response = get("/v1/books?" + other);
+    EXPECT_EQ(response.status, 400) << other;
+    EXPECT_THAT(response.body, HasSubstr("\"pointer\":\"query:cursor\"")) << other;
+  }
+}
+
+TEST_F(BookSearchTest, WrongParametersAreNamed) {
+  for (const auto& [parameters, name] :
+       std::map<std::string, std::string>{{"q=%00", "q"},
+                                          {"q=a&mode=x", "mode"},
+                                          {"q=a&language=Klingon", "language"},
+                                          {"q=a&max_price=1.5", "max_price"},
+                                          {"q=a&in_stock=1", "in_stock"},
+                                          {"q=a&limit=0", "limit"},
+                                          {"q=a&q=b", "q"}}) {
+    const http::Response response = get("/v1/books?" + parameters);
+    EXPECT_EQ(response.status, 400) << parameters;
+    EXPECT_THAT(response.body, HasSubstr("\"pointer\":\"query:" + name + "\"")) << parameters;
+  }
+}
+
+TEST_F(BookSearchTest, ABookThatIsGoneIsLeftOutAndALostDatabaseIs503) {
+  mean(reply_of({{"gone", 0.9}, {"c", 0.8}}));
+  EXPECT_THAT(ask("q=sea&mode=semantic").ids, ElementsAre("c"));
+  TestDatabase::shared().let_in(false);
+  const int away = get("/v1/books?q=sea").status;
+  TestDatabase::shared().let_in(true);
+  EXPECT_EQ(away, 503);
+}
+
+}  // namespace
+}  // namespace bookstore::orchestrator

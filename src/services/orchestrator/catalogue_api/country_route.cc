@@ -1,0 +1,72 @@
+#include "orchestrator/catalogue_api/country_route.h"
+
+#include <memory>
+
+#include "json/json.h"
+#include "orchestrator/middleware/static_response.h"
+#include "transaction_verification/country.h"
+
+namespace bookstore::orchestrator {
+namespace {
+
+namespace verification = transaction_verification;
+
+// The table's pattern (postal_pattern.h) as an ECMAScript one. What people write before a code is
+// taken as it is at a checkout.
+std::string code_pattern(const verification::AddressRule& rule) {
+  std::string prefixes = std::string(rule.country) + "|CP";
+  if (!rule.car_sign.empty()) prefixes += "|" + std::string(rule.car_sign);
+  std::string pattern = "^(?:" + prefixes + ")?(?:";
+  bool in_set = false;
+  for (const char c : rule.postal_pattern) {
+    if (c == '[') in_set = true;
+    if (c == ']') in_set = false;
+    if (!in_set && c == 'd') {
+      pattern += "[0-9]";
+    } else if (!in_set && c == 'l') {
+      pattern += "[A-Z]";
+    } else if (!in_set && c == 'c') {
+      pattern += "[0-9A-Z]";
+    } else {
+      pattern += c;
+    }
+  }
+  return pattern + ")$";
+}
+
+json::Object country_json(const verification::AddressRule& rule) {
+  json::Array required;
+  const auto need = [&](char field, std::string_view name) {
+    if (rule.requires_field(field)) required.emplace_back(name);
+  };
+  need('A', "line1");
+  need('C', "city");
+  need('S', "region");
+  need('Z', "postal_code");
+  json::Object country{{"code", rule.country}, {"required", std::move(required)}};
+  if (rule.requires_field('P')) country["one_of"] = {"city", "region"};
+  if (!rule.postal_pattern.empty()) {
+    country["postal_code"] = {{"pattern", code_pattern(rule)}, {"example", rule.postal_example}};
+  }
+  return country;
+}
+
+}  // namespace
+
+json::Array countries_json() {
+  json::Array countries;
+  for (const verification::AddressRule& rule : verification::address_rules())
+    countries.push_back(country_json(rule));
+  return countries;
+}
+
+void add_country_route(http::Router& router) {
+  const auto answer = std::make_shared<const FixedAnswer>(
+      "application/json", json::write(json::Object{{"items", countries_json()}}),
+      "public, max-age=3600");
+  router.add("GET", "/v1/countries", [answer](const std::shared_ptr<http::Exchange>& exchange) {
+    answer->give(*exchange);
+  });
+}
+
+}  // namespace bookstore::orchestrator

@@ -1,0 +1,63 @@
+#include "orchestrator/catalogue_api/country_route.h"
+
+#include <gtest/gtest.h>
+
+#include <regex>
+
+#include "json/json.h"
+#include "tests/fakes/orchestrator/fake_exchange.h"
+#include "transaction_verification/address.h"
+#include "transaction_verification/postal_code.h"
+
+namespace bookstore::orchestrator {
+namespace {
+
+json::Object country(std::string_view code) {
+  for (const json::Value& each : countries_json()) {
+    if (each.at("code").as_string() == code) return each.as_object();
+  }
+  ADD_FAILURE() << code;
+  return {};
+}
+
+TEST(Countries, SayWhatAnAddressNeeds) {
+  EXPECT_EQ(json::write(country("EE")),
+            R"({"code":"EE","required":["line1","city","postal_code"],)"
+            R"("postal_code":{"pattern":"^(?:EE|CP|EST)?(?:[0-9][0-9][0-9][0-9][0-9])$",)"
+            R"("example":"69501"}})");
+  EXPECT_EQ(json::write(country("AE")),
+            R"({"code":"AE","required":["line1"],"one_of":["city","region"]})");
+}
+
+// A form that follows the patterns sends only what a checkout takes, and refuses no example.
+TEST(Countries, EachPatternTakesItsExampleAndWhatTheRulesTake) {
+  int with_codes = 0;
+  for (const auto& rule : transaction_verification::address_rules()) {
+    const json::Object shown = country(rule.country);
+    if (!shown.contains("postal_code")) continue;
+    ++with_codes;
+    const std::regex pattern(std::string(shown.at("postal_code").at("pattern").as_string()));
+    const transaction_verification::PlainCode example(rule.postal_example);
+    EXPECT_TRUE(std::regex_match(std::string(example.text()), pattern)) << rule.country;
+    for (const std::string& typed :
+         {std::string("12345"), std::string("1"), std::string("SW1Y4JH"), std::string("ABCDEFGH"),
+          std::string(rule.country) + std::string(example.text())}) {
+      EXPECT_EQ(std::regex_match(typed, pattern),
+                transaction_verification::is_postal_code_of(rule, typed))
+          << rule.country << " " << typed;
+    }
+  }
+  EXPECT_GT(with_codes, 150);
+}
+
+TEST(Countries, AreServedAndKept) {
+  http::Router router;
+  add_country_route(router);
+  const auto first = serve(router, {.method = "GET", .path = "/v1/countries"})->answer();
+  EXPECT_EQ(first.status, 200);
+  EXPECT_EQ(first.headers.get("Cache-Control"), "public, max-age=3600");
+  EXPECT_EQ(json::parse(first.body)->at("items"), json::Value(countries_json()));
+}
+
+}  // namespace
+}  // namespace bookstore::orchestrator

@@ -1,0 +1,41 @@
+#include "orchestrator/catalogue_api/cover_route.h"
+
+#include <utility>
+
+#include "covers/store.h"
+#include "orchestrator/middleware/database_dispatch.h"
+#include "orchestrator/middleware/problems.h"
+
+namespace bookstore::orchestrator {
+namespace {
+
+using ExchangePtr = std::shared_ptr<http::Exchange>;
+
+// Another picture has another name. The bytes are a stranger's: whatever they are, a browser takes
+// them for a picture and for nothing else.
+void answer_cover(http::Exchange& exchange, covers::Cover cover) {
+  exchange.respond({.status = 200,
+                    .headers = {{"Content-Type", std::move(cover.content_type)},
+                                {"Cache-Control", "public, max-age=31536000, immutable"},
+                                {"X-Content-Type-Options", "nosniff"},
+                                {"Content-Security-Policy", "default-src 'none'; sandbox"}},
+                    .body = std::move(cover.bytes)});
+}
+
+}  // namespace
+
+void add_cover_route(http::Router& router, const Shop& shop) {
+  router.add("GET", "/v1/covers/{name}",
+             [&shop](const ExchangePtr& exchange) {
+               on_database(shop, exchange, [&shop, exchange] {
+                 auto cover = covers::Store(shop.pool).read(exchange->request().path_param("name"),
+                                                            shop.within(Shop::kReadMs));
+                 if (absl::IsNotFound(cover.status())) return refuse(*exchange, "no_such_cover");
+                 if (!cover.ok()) return refuse_read(*exchange, cover.status());
+                 answer_cover(*exchange, *std::move(cover));
+               });
+             },
+             {"image/jpeg", "image/png", "image/webp"});
+}
+
+}  // namespace bookstore::orchestrator

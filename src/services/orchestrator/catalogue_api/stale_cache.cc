@@ -1,0 +1,114 @@
+#include "orchestrator/catalogue_api/stale_cache.h"
+
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "base/expiring_map.h"
+#include "json/json.h"
+
+namespace bookstore::orchestrator {
+namespace {
+
+constexpr base::DurationMs kRememberedMs = 30 * 60'000;
+constexpr base::DurationMs kRenewedMs = 10'000;  // or the most wanted page is copied all the time
+constexpr size_t kPagesMax = 1'000;
+constexpr size_t kPageBytesMax = 128 * 1024;
+
+struct Page {
+  http::Response response;
+  base::SteadyMs at_ms = 0;
+};
+using Pages = base::ExpiringMap<std::shared_ptr<const Page>>;
+
+// Empty for what is not remembered.
+std::string key_of(const http::Request& request) {
+  std::string key = request.path;
+  for (const auto& [name, value] : request.query) {
+    if (name == "q" || name == "in_stock") return "";
+    key += "&" + name + "=" + value;
+  }
+  return key;
+}
+
+// Without the numbers of copies, which each book may lack, and what was counted by them.
+std::string without_stock(const std::string& body) {
+  auto read = json::parse(body, {.bytes_max = kPageBytesMax});
+  if (!read.ok()) return "";
+  json::Object& page = read->as_object();
+  page.erase("available");
+  page.erase("counts");
+  if (json::Value* items = page.if_contains("items")) {
+    for (json::Value& book : items->as_array()) book.as_object().erase("available");
+  }
+  return json::write(*read);
+}
+
+// Listens to the answer on its way.
+class RememberedExchange final : public http::Exchange {
+ public:
+  RememberedExchange(std::shared_ptr<http::Exchange> exchange, std::string key,
+                     std::shared_ptr<Pages> pages, const base::Clock& clock)
+      : exchange_(std::move(exchange)),
+        key_(std::move(key)),
+        pages_(std::move(pages)),
+        clock_(clock) {}
+
+  void respond(http::Response response) override {
+    const base::SteadyMs now_ms = clock_.steady_ms();
+    if (response.status == 200) keep(response, now_ms);
+    if (response.status == 503) show_instead(response, now_ms);
+    exchange_->respond(std::move(response));
+  }
+  const http::Request& request() const override { return exchange_->request(); }
+  std::string take_body() override { return exchange_->take_body(); }
+  void begin(http::Response head) override { exchange_->begin(std::move(head)); }
+  void send(std::string events) override { exchange_->send(std::move(events)); }
+  void finish() override { exchange_->finish(); }
+  bool closed() const override { return exchange_->closed(); }
+  void on_close(std::function<void()> closed) override { exchange_->on_close(std::move(closed)); }
+
+ private:
+  void keep(const http::Response& response, base::SteadyMs now_ms) const {
+    const auto known = pages_->find(key_, now_ms);
+    if (known && now_ms - (*known)->at_ms < kRenewedMs) return;
+    if (response.body.size() > kPageBytesMax) return;
+    // At the capacity the others stay.
+    (void)pages_->put(key_, std::make_shared<const Page>(Page{response, now_ms}), now_ms);
+  }
+  void show_instead(http::Response& response, base::SteadyMs now_ms) const {
+    const auto known = pages_->find(key_, now_ms);
+    std::string body = known ? without_stock((*known)->response.body) : "";
+    if (body.empty()) return;
+    response = {.status = 200, .headers = {}, .body = std::move(body)};
+    for (const char* name : {"Content-Type", "Link"}) {
+      const std::string_view value = (*known)->response.headers.get(name);
+      if (!value.empty()) response.headers.set(name, std::string(value));
+    }
+    response.headers.set("Age", std::to_string((now_ms - (*known)->at_ms) / 1'000));
+  }
+
+  const std::shared_ptr<http::Exchange> exchange_;
+  const std::string key_;
+  const std::shared_ptr<Pages> pages_;
+  const base::Clock& clock_;
+};
+
+}  // namespace
+
+void show_last_known_books(http::Router& router, const base::Clock& clock) {
+  const auto pages =
+      std::make_shared<Pages>(Pages::Config{.lifetime_ms = kRememberedMs, .capacity = kPagesMax});
+  router.wrap_handlers([&](const http::Route& route, http::Handler handler) -> http::Handler {
+    if (route.method != "GET") return handler;
+    if (route.pattern != "/v1/books" && route.pattern != "/v1/books/{id}") return handler;
+    return [handler = std::move(handler), pages,
+            &clock](const std::shared_ptr<http::Exchange>& exchange) {
+      std::string key = key_of(exchange->request());
+      if (key.empty()) return handler(exchange);
+      handler(std::make_shared<RememberedExchange>(exchange, std::move(key), pages, clock));
+    };
+  });
+}
+
+}  // namespace bookstore::orchestrator

@@ -1,0 +1,251 @@
+#include "orchestrator/middleware/openapi.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <set>
+
+#include "checkout/api/response.h"
+#include "executor_client/cluster_report.h"
+#include "orchestrator/admin_api/order_json.h"
+#include "orchestrator/catalogue_api/book_json.h"
+#include "orchestrator/middleware/problems.h"
+#include "tests/fakes/orchestrator/platform.h"
+
+namespace bookstore::orchestrator {
+namespace {
+
+using ::testing::ContainerEq;
+using ::testing::IsSupersetOf;
+
+const json::Value& document() {
+  return openapi();
+}
+
+const json::Object& schema(const std::string& name) {
+  return document().at("components").at("schemas").at(name).as_object();
+}
+
+std::set<std::string> texts(const json::Value& array) {
+  std::set<std::string> texts;
+  for (const auto& text : array.as_array()) texts.emplace(text.as_string());
+  return texts;
+}
+
+std::set<std::string> keys(const json::Value& object) {
+  std::set<std::string> keys;
+  for (const auto& member : object.as_object()) keys.emplace(member.key());
+  return keys;
+}
+
+template <class Visit>
+void visit_all(const json::Value& value, const Visit& visit) {
+  visit(value);
+  if (value.is_object()) {
+    for (const auto& member : value.get_object()) visit_all(member.value(), visit);
+  } else if (value.is_array()) {
+    for (const auto& element : value.get_array()) visit_all(element, visit);
+  }
+}
+
+template <class Visit>
+void visit_operations(const Visit& visit) {
+  for (const auto& path : document().at("paths").as_object()) {
+    for (const auto& operation : path.value().as_object()) {
+      visit(std::string(operation.key()) + " " + std::string(path.key()), operation.value());
+    }
+  }
+}
+
+class RoutesTest : public ::testing::Test {
+ protected:
+  base::SystemClock clock_;
+  Platform platform_{kNoDatabase, clock_};
+  const http::Router& router_ = platform_.router;
+};
+
+TEST_F(RoutesTest, TheDocumentDescribesExactlyTheServedRoutes) {
+  std::set<std::string> served, described;
+  for (const http::Route& route : router_.routes()) {
+    std::string method = route.method;
+    for (char& c : method) c = static_cast<char>(std::tolower(c));
+    served.insert(method + " " + route.pattern);
+  }
+  visit_operations([&](const std::string& name, const json::Value&) { described.insert(name); });
+  EXPECT_THAT(described, ContainerEq(served));
+}
+
+TEST_F(RoutesTest, TheDocumentIsServed) {
+  const auto response = serve(router_, {.method = "GET", .path = "/openapi.json"})->answer();
+  EXPECT_EQ(response.status, 200);
+  EXPECT_EQ(*json::parse(response.body, {.bytes_max = 1 << 20, .depth_max = 32}), document());
+}
+
+TEST_F(RoutesTest, WithoutATokenThereIsNothingForOperators) {
+  const Platform platform(kNoDatabase, clock_, Platform::Operators::kNone);
+  for (const http::Route& route : platform.router.routes()) {
+    EXPECT_FALSE(route.pattern.starts_with("/admin")) << route.pattern;
+  }
+}
+
+TEST_F(RoutesTest, AParameterThatIsNotDescribedIsRefusedByItsName) {
+  const auto get = [&](const std::string& path, const std::string& parameter) {
+    http::Request request{.method = "GET", .path = path};
+    request.query = {{parameter, "1"}};
+    return serve(router_, std::move(request))->answer();
+  };
+  const auto refused = get("/v1/books", "per_page");
+  EXPECT_EQ(refused.status, 400);
+  EXPECT_THAT(refused.body, ::testing::HasSubstr("\"pointer\":\"query:per_page\""));
+  EXPECT_THAT(refused.body,
+              ::testing::HasSubstr("There is no parameter per_page here. There are: q,"));
+  for (const char* path : {"/v1/books/b1", "/v1/books/b1/similar", "/v1/orders/x", "/openapi.json"})
+    EXPECT_EQ(get(path, "per_page").status, 400) << path;
+  EXPECT_EQ(get("/v1/books", "\xff\"").status, 400);
+  EXPECT_EQ(get("/healthz", "now").status, 200) << "probes add what they like";
+}
+
+TEST_F(RoutesTest, TheDocumentIsSentOnce) {
+  const auto first = serve(router_, {.method = "GET", .path = "/openapi.json"})->answer();
+  http::Request again{.method = "GET", .path = "/openapi.json"};
+  again.headers.add("If-None-Match", std::string(first.headers.get("ETag")));
+  EXPECT_EQ(serve(router_, std::move(again))->answer().status, 304);
+}
+
+TEST(OpenApi, EveryOperationSaysWhatTheDoorMayAnswerForIt) {
+  EXPECT_FALSE(document().as_object().contains("x-every-route"));
+  visit_operations([&](const std::string& where, const json::Value& operation) {
+    std::set<std::string> codes;
+    for (const auto& response : operation.at("responses").as_object()) {
+      EXPECT_TRUE(response.value().at("headers").as_object().contains("X-Request-Id")) << where;
+      if (!response.value().as_object().contains("x-problem-codes")) continue;
+      codes.merge(texts(response.value().at("x-problem-codes")));
+    }
+    for (const std::string_view code : http::kServerProblemCodes) {
+      if (code == "no_such_route") continue;
+      EXPECT_TRUE(codes.count(std::string(code))) << where << " " << code;
+    }
+  });
+}
+
+TEST(OpenApi, EveryReferenceLeadsSomewhere) {
+  int references = 0;
+  visit_all(document(), [&](const json::Value& value) {
+    if (!value.is_object() || !value.get_object().contains("$ref")) return;
+    const std::string reference(value.at("$ref").as_string());
+    ASSERT_EQ(reference.substr(0, 2), "#/");
+    boost::json::error_code missing;
+    EXPECT_NE(document().find_pointer(reference.substr(1), missing), nullptr) << reference;
+    ++references;
+  });
+  EXPECT_GT(references, 50);
+}
+
+TEST(OpenApi, EveryOperationHasANameWordsAndItsPathParameters) {
+  std::set<std::string> names;
+  visit_operations([&](const std::string& where, const json::Value& operation) {
+    EXPECT_TRUE(names.emplace(operation.at("operationId").as_string()).second) << where;
+    EXPECT_TRUE(operation.as_object().contains("description")) << where;
+    std::set<std::string> in_path;
+    if (operation.as_object().contains("parameters")) {
+      for (const auto& parameter : operation.at("parameters").as_array()) {
+        const json::Object& fields = parameter.as_object();
+        if (fields.contains("in") && fields.at("in") == "path") {
+          in_path.insert("{" + std::string(fields.at("name").as_string()) + "}");
+        }
+      }
+    }
+    for (const std::string& name : in_path) EXPECT_THAT(where, ::testing::HasSubstr(name));
+    EXPECT_EQ(in_path.size(), static_cast<size_t>(std::count(where.begin(), where.end(), '{')))
+        << where;
+  });
+}
+
+TEST(OpenApi, EveryProblemCodeIsDescribedWithItsStatus) {
+  std::set<std::string> ours(std::begin(http::kServerProblemCodes),
+                             std::end(http::kServerProblemCodes));
+  std::map<std::string, int> statuses;
+  for (const auto& kind : checkout::problem_kinds()) statuses[std::string(kind.code)] = kind.status;
+  for (const auto& kind : route_problems()) statuses[std::string(kind.code)] = kind.status;
+  for (const auto& [code, status] : statuses) ours.insert(code);
+  EXPECT_THAT(texts(schema("Problem").at("properties").at("code").at("enum")), ContainerEq(ours));
+
+  std::set<std::string> described = {"no_such_route"};  // belongs to no operation
+  visit_operations([&](const std::string& where, const json::Value& operation) {
+    for (const auto& response : operation.at("responses").as_object()) {
+      if (!response.value().as_object().contains("x-problem-codes")) continue;
+      for (const std::string& code : texts(response.value().at("x-problem-codes"))) {
+        described.insert(code);
+        const auto status = statuses.find(code);
+        if (status == statuses.end()) continue;
+        EXPECT_EQ(std::to_string(status->second), std::string(response.key()))
+            << where << " " << code;
+      }
+    }
+  });
+  EXPECT_THAT(described, ContainerEq(ours));
+}
+
+TEST(OpenApi, TheStatesAreThoseOfTheTable) {
+  std::set<std::string> states;
+  for (const orders::State state : orders::kStates) states.emplace(orders::to_text(state));
+  EXPECT_THAT(texts(schema("Order").at("properties").at("status").at("enum")), ContainerEq(states));
+  EXPECT_THAT(texts(schema("OrderState").at("enum")), ContainerEq(states));
+}
+
+TEST(OpenApi, AnOrderHasTheDescribedFields) {
+  orders::Order order;
+  order.id = {"ord_01J0000000000000000000000A"};
+  order.reason = "x";
+  order.total = {"EUR", 1};
+  order.lines = {{"b1", "T", 1, 1}};
+  order.card_brand = "visa";
+  order.card_last4 = "4242";
+  const json::Value body =
+      *json::parse(checkout::with_customer_token(checkout::order_answer(order), "v1.x.1.0").body);
+  EXPECT_THAT(keys(body), ContainerEq(keys(schema("Order").at("properties"))));
+  EXPECT_THAT(keys(body), IsSupersetOf(texts(schema("Order").at("required"))));
+  const json::Value& properties = schema("Order").at("properties");
+  EXPECT_THAT(keys(body.at("payment")),
+              ContainerEq(keys(properties.at("payment").at("properties"))));
+  EXPECT_THAT(keys(body.at("lines").at(0)),
+              ContainerEq(keys(properties.at("lines").at("items").at("properties"))));
+}
+
+TEST(OpenApi, WhatOperatorsSeeHasTheDescribedFields) {
+  const json::Object shown = operator_json({}, absl::UnavailableError("away"));
+  EXPECT_THAT(keys(shown.at("operator")),
+              ContainerEq(keys(schema("OperatorView").at("properties"))));
+  EXPECT_THAT(keys(listed_json({})), ContainerEq(keys(schema("ListedOrder").at("properties"))));
+}
+
+TEST(OpenApi, TheClusterHasTheDescribedFields) {
+  const json::Object cluster = executor_client::to_json(
+      executor_client::report_group({{.address = "a", .status = absl::UnavailableError("away")}}));
+  EXPECT_THAT(keys(cluster), ContainerEq(keys(schema("Cluster").at("properties"))));
+  EXPECT_THAT(keys(cluster.at("members").at(0)),
+              ContainerEq(keys(schema("ClusterMember").at("properties"))));
+}
+
+TEST(OpenApi, EveryParameterOfAListOfBooksIsRead) {
+  const json::Value& operation = document().at("paths").at("/v1/books").at("get");
+  for (const json::Value& parameter : operation.at("parameters").as_array()) {
+    if (!parameter.as_object().contains("name")) continue;
+    const std::string name(parameter.at("name").as_string());
+    const auto read = catalogue::read_browse_request(
+        std::vector<std::pair<std::string, std::string>>{{name, "\xff"}});
+    EXPECT_TRUE(std::holds_alternative<catalogue::BadParameter>(read)) << name;
+  }
+}
+
+TEST(OpenApi, ABookAndASuggestionHaveTheDescribedFields) {
+  catalogue::Book book;
+  book.isbn13 = "9780000000002";
+  book.year = 1965;
+  book.cover = {"0123456789abcdef0123456789abcdef", 300, 450};
+  EXPECT_THAT(keys(book_json(book, 1)), ContainerEq(keys(schema("Book").at("properties"))));
+  EXPECT_THAT(keys(suggestion_json({})), ContainerEq(keys(schema("Suggestion").at("properties"))));
+}
+
+}  // namespace
+}  // namespace bookstore::orchestrator

@@ -1,0 +1,61 @@
+#include "orchestrator/middleware/query_validation.h"
+
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "catalogue/import/printable.h"
+#include "json/json.h"
+#include "orchestrator/middleware/openapi.h"
+#include "orchestrator/middleware/problems.h"
+
+namespace bookstore::orchestrator {
+namespace {
+
+// Nothing for a route that does not say it refuses any: what probes add to theirs does no harm.
+std::optional<std::vector<std::string>> described_parameters(const std::string& pattern) {
+  const json::Object& operation = openapi().at("paths").at(pattern).at("get").as_object();
+  const json::Array& refusals =
+      operation.at("responses").at("400").at("x-problem-codes").as_array();
+  if (std::find(refusals.begin(), refusals.end(), "invalid_parameter") == refusals.end())
+    return std::nullopt;
+  std::vector<std::string> names;
+  const json::Value* parameters = operation.if_contains("parameters");
+  if (parameters == nullptr) return names;
+  for (const json::Value& parameter : parameters->as_array()) {
+    const json::Object& fields = parameter.as_object();
+    if (!fields.contains("in")) continue;  // a reference: headers that many routes have
+    if (fields.at("in") == "query") names.emplace_back(fields.at("name").as_string());
+  }
+  return names;
+}
+
+std::string join(const std::vector<std::string>& names) {
+  std::string text;
+  for (const std::string& name : names) text += (text.empty() ? "" : ", ") + name;
+  return text.empty() ? "none" : text;
+}
+
+}  // namespace
+
+void refuse_unknown_parameters(http::Router& router) {
+  router.wrap_handlers([](const http::Route& route, http::Handler handler) -> http::Handler {
+    if (route.method != "GET") return handler;
+    auto known = described_parameters(route.pattern);
+    if (!known) return handler;
+    return [handler = std::move(handler),
+            known = *std::move(known)](const std::shared_ptr<http::Exchange>& exchange) {
+      for (const auto& [name, value] : exchange->request().query) {
+        if (std::find(known.begin(), known.end(), name) != known.end()) continue;
+        const std::string shown = name.size() <= 40 && catalogue::printable(name) ? name : "?";
+        return refuse(*exchange, "invalid_parameter",
+                      "There is no parameter " + shown + " here. There are: " + join(known) + ".",
+                      {{"query:" + shown, "unknown", "There is no such parameter."}});
+      }
+      handler(exchange);
+    };
+  });
+}
+
+}  // namespace bookstore::orchestrator

@@ -1,0 +1,165 @@
+#include "orchestrator/middleware/static_files.h"
+
+#include <algorithm>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "base/file.h"
+#include "base/status.h"
+#include "json/json.h"
+#include "orchestrator/middleware/static_response.h"
+
+namespace bookstore::orchestrator {
+namespace {
+
+constexpr char kRoutesFile[] = "routes.json";
+constexpr size_t kRoutesMax = 1'000;
+constexpr size_t kFileBytesMax = 8 << 20;
+constexpr size_t kAllBytesMax = 64 << 20;
+
+// Scripts, styles and everything else come from here alone: text that somebody smuggles into a page
+// can run nothing and call nobody.
+constexpr char kPagePolicy[] =
+    "default-src 'none'; script-src 'self'; style-src 'self'; font-src 'self'; connect-src 'self'; "
+    "img-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
+
+struct PageRoute {
+  std::string path, file, content_type, cache_control;
+};
+
+struct PageList {
+  http::Headers headers;  // of all
+  std::vector<PageRoute> routes;
+};
+
+absl::Status wrong(const std::filesystem::path& folder, const std::string& what) {
+  return absl::InvalidArgumentError(absl::StrCat((folder / kRoutesFile).string(), ": ", what));
+}
+
+// Names of this folder and those below: letters, digits, "._-", never beginning with a dot.
+bool is_file_name(std::string_view name) {
+  char before = '/';
+  for (const char c : name) {
+    const bool letter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
+    if (before == '/' ? !letter && c != '_'
+                      : !letter && c != '_' && c != '.' && c != '-' && c != '/')
+      return false;
+    before = c;
+  }
+  return before != '/';
+}
+
+bool is_header_text(std::string_view text) {
+  return !text.empty() && std::all_of(text.begin(), text.end(), http::is_field_byte);
+}
+
+bool is_header_name(std::string_view name) {
+  return !name.empty() && std::all_of(name.begin(), name.end(), [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '-';
+  });
+}
+
+// The text of a member, or empty.
+std::string text_of(const json::Object& object, std::string_view name) {
+  const json::Value* member = object.if_contains(name);
+  return member != nullptr && member->is_string() ? std::string(member->get_string()) : "";
+}
+
+absl::StatusOr<PageRoute> read_route(const std::filesystem::path& folder,
+                                     const json::Value& value) {
+  if (!value.is_object()) return wrong(folder, "a route is no object");
+  const json::Object& object = value.get_object();
+  PageRoute route{text_of(object, "path"), text_of(object, "file"), text_of(object, "content_type"),
+                  text_of(object, "cache_control")};
+  if (!route.path.starts_with('/')) return wrong(folder, "a path that does not begin with /");
+  if (!is_file_name(route.file)) return wrong(folder, route.path + " has no usable file name");
+  if (!is_header_text(route.content_type))
+    return wrong(folder, route.path + " has no content_type");
+  if (!is_header_text(route.cache_control))
+    return wrong(folder, route.path + " has no cache_control");
+  return route;
+}
+
+absl::StatusOr<http::Headers> read_headers(const std::filesystem::path& folder,
+                                           const json::Object& list) {
+  http::Headers headers = {{"Content-Security-Policy", kPagePolicy}};
+  const json::Value* given = list.if_contains("headers");
+  if (given == nullptr || !given->is_object()) return headers;
+  for (const auto& member : given->get_object()) {
+    const std::string value = text_of(given->get_object(), member.key());
+    if (!is_header_name(member.key()) || !is_header_text(value))
+      return wrong(folder, "one of its headers cannot be sent");
+    headers.set(member.key(), value);
+  }
+  return headers;
+}
+
+absl::StatusOr<PageList> read_page_list(const std::filesystem::path& folder) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const std::string text,
+                             base::read_file(folder / kRoutesFile, kFileBytesMax));
+  const auto parsed = json::parse(text, {.bytes_max = kFileBytesMax});
+  if (!parsed.ok()) return wrong(folder, base::str(parsed.status().message()));
+  const json::Value* routes =
+      parsed->is_object() ? parsed->get_object().if_contains("routes") : nullptr;
+  if (routes == nullptr || !routes->is_array()) return wrong(folder, "there is no list of routes");
+  if (routes->get_array().size() > kRoutesMax)
+    return wrong(folder, absl::StrCat("more than ", kRoutesMax, " routes"));
+  PageList list;
+  BOOKSTORE_ASSIGN_OR_RETURN(list.headers, read_headers(folder, parsed->get_object()));
+  for (const json::Value& value : routes->get_array()) {
+    BOOKSTORE_ASSIGN_OR_RETURN(list.routes.emplace_back(), read_route(folder, value));
+  }
+  return list;
+}
+
+// Whoever mistypes an address in a browser is shown the shop, which says so, or the console.
+// Programs ask for something else, or for a route of theirs.
+bool is_reader(const http::Request& request) {
+  const bool page = request.method == "GET" || request.method == "HEAD";
+  return page && request.header("Accept").find("text/html") != std::string_view::npos &&
+         !request.path.starts_with("/v1") && !request.path.starts_with("/admin") &&
+         !request.path.starts_with("/assets");
+}
+
+}  // namespace
+
+absl::Status add_pages(http::Router& router, const std::filesystem::path& folder) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const PageList list, read_page_list(folder));
+  size_t bytes_left = kAllBytesMax;
+  http::Response shop{.status = 404}, console{.status = 404};
+  for (const PageRoute& route : list.routes) {
+    for (const http::Route& other : router.routes()) {
+      if (other.method == "GET" && other.pattern == route.path)
+        return wrong(folder, route.path + " is served already");
+    }
+    BOOKSTORE_ASSIGN_OR_RETURN(std::string bytes,
+                               base::read_file(folder / route.file, kFileBytesMax));
+    if (bytes.size() > bytes_left)
+      return wrong(folder, absl::StrCat("its files have more than ", kAllBytesMax >> 20, " MiB"));
+    bytes_left -= bytes.size();
+    if (route.path == "/") shop.body = bytes;
+    if (route.path == "/console") console.body = bytes;
+    const auto page = std::make_shared<const FixedAnswer>(route.content_type, std::move(bytes),
+                                                          route.cache_control, list.headers);
+    router.add("GET", route.path,
+               [page](const std::shared_ptr<http::Exchange>& exchange) { page->give(*exchange); },
+               {route.content_type.substr(0, route.content_type.find(';'))});
+  }
+  for (http::Response* page : {&shop, &console}) {
+    page->headers = list.headers;
+    page->headers.set("Content-Type", "text/html; charset=utf-8");
+    page->headers.set("Cache-Control", "no-cache");
+  }
+  router.set_nowhere([shop = std::move(shop), console = std::move(console)](
+                         const http::Request& request) -> std::optional<http::Response> {
+    const http::Response& page = request.path.starts_with("/console") ? console : shop;
+    if (page.body.empty() || !is_reader(request)) return std::nullopt;
+    return page;
+  });
+  return absl::OkStatus();
+}
+
+}  // namespace bookstore::orchestrator

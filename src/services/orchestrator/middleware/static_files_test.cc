@@ -1,0 +1,140 @@
+#include "orchestrator/middleware/static_files.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <fstream>
+
+#include "tests/fakes/orchestrator/fake_exchange.h"
+
+namespace bookstore::orchestrator {
+namespace {
+
+using ::testing::HasSubstr;
+
+class PagesTest : public ::testing::Test {
+ protected:
+  PagesTest() {
+    folder_ = std::filesystem::temp_directory_path() / ("pages-" + std::to_string(getpid()));
+    std::filesystem::create_directories(folder_);
+  }
+  ~PagesTest() override { std::filesystem::remove_all(folder_); }
+
+  void write(const std::string& name, const std::string& bytes) {
+    std::ofstream(folder_ / name, std::ios::binary) << bytes;
+  }
+  void write_routes(const std::string& routes) {
+    write("routes.json",
+          R"({"headers":{"Referrer-Policy":"same-origin"},"routes":[)" + routes + "]}");
+  }
+  // A shop of one page, its script and a font.
+  void build() {
+    write("order.html", "<!doctype html>");
+    write("app-3f9a.js", script_);
+    write("serif.woff2", std::string(5'000, 'w'));
+    write_routes(
+        R"({"path":"/orders/{id}","file":"order.html","content_type":"text/html; charset=utf-8","cache_control":"no-cache"},)"
+        R"({"path":"/app-3f9a.js","file":"app-3f9a.js","content_type":"text/javascript","cache_control":"public, immutable"},)"
+        R"({"path":"/serif.woff2","file":"serif.woff2","content_type":"font/woff2","cache_control":"public, immutable"})");
+  }
+  http::Response get(const std::string& path, http::Headers headers = {}) {
+    return serve(router_, {.method = "GET", .path = path, .headers = std::move(headers)})->answer();
+  }
+
+  std::filesystem::path folder_;
+  const std::string script_ = "export const shelf = [" + std::string(20'000, ' ') + "];";
+  http::Router router_;
+};
+
+TEST_F(PagesTest, APageIsAskedForEachTimeAndRunsOnlyWhatComesFromHere) {
+  build();
+  ASSERT_TRUE(add_pages(router_, folder_).ok());
+  const http::Response page = get("/orders/ord_1");
+  EXPECT_EQ(page.status, 200);
+  EXPECT_EQ(page.body, "<!doctype html>");
+  EXPECT_EQ(page.headers.get("Content-Type"), "text/html; charset=utf-8");
+  EXPECT_EQ(page.headers.get("Cache-Control"), "no-cache");
+  EXPECT_EQ(page.headers.get("Referrer-Policy"), "same-origin");
+  const std::string policy(page.headers.get("Content-Security-Policy"));
+  EXPECT_THAT(policy, HasSubstr("default-src 'none'; script-src 'self';"));
+  EXPECT_THAT(policy, HasSubstr("frame-ancestors 'none'"));
+
+  const http::Response again =
+      get("/orders/ord_2", {{"If-None-Match", std::string(page.headers.get("ETag"))}});
+  EXPECT_EQ(again.status, 304);
+  EXPECT_EQ(again.body, "");
+  EXPECT_EQ(again.headers.get("Content-Security-Policy"), policy)
+      << "a browser keeps the newer headers: a reloaded page still has its scripts";
+}
+
+TEST_F(PagesTest, AScriptIsPackedForWhoTakesItAndKeptForGood) {
+  build();
+  ASSERT_TRUE(add_pages(router_, folder_).ok());
+  const http::Response packed = get("/app-3f9a.js", {{"Accept-Encoding", "br, gzip"}});
+  EXPECT_EQ(packed.headers.get("Content-Encoding"), "gzip");
+  EXPECT_LT(packed.body.size(), 200u);
+  EXPECT_EQ(packed.headers.get("Cache-Control"), "public, immutable");
+  EXPECT_EQ(get("/app-3f9a.js").body, script_);
+  EXPECT_FALSE(get("/serif.woff2", {{"Accept-Encoding", "gzip"}}).headers.has("Content-Encoding"));
+}
+
+TEST_F(PagesTest, OnlyWhatIsListedIsServed) {
+  build();
+  write("secret.txt", "s");
+  ASSERT_TRUE(add_pages(router_, folder_).ok());
+  for (const char* path : {"/secret.txt", "/routes.json", "/../routes.json", "/order.html"})
+    EXPECT_EQ(router_.match("GET", path).kind, http::Router::Match::Kind::kNotFound) << path;
+}
+
+TEST_F(PagesTest, AMistypedAddressIsAPageForReadersAndAProblemForPrograms) {
+  write("shop.html", "the shop");
+  write("console.html", "the console");
+  const std::string rest = R"("content_type":"text/html","cache_control":"no-cache"})";
+  write_routes(R"({"path":"/","file":"shop.html",)" + rest +
+               R"(,{"path":"/console","file":"console.html",)" + rest);
+  ASSERT_TRUE(add_pages(router_, folder_).ok());
+  const auto opened = [&](const char* path, const char* accept) {
+    return router_.nowhere({.method = "GET", .path = path, .headers = {{"Accept", accept}}});
+  };
+  const auto page = opened("/bokks/dune", "text/html,*/*;q=0.8");
+  ASSERT_TRUE(page.has_value());
+  EXPECT_EQ(page->status, 404);
+  EXPECT_EQ(page->body, "the shop");
+  EXPECT_EQ(opened("/console/oders", "text/html")->body, "the console");
+  EXPECT_FALSE(opened("/bokks/dune", "*/*").has_value());
+  EXPECT_FALSE(opened("/v1/nothing", "text/html").has_value());
+}
+
+TEST_F(PagesTest, AFolderThatIsNotRightIsRefusedWithItsReason) {
+  const auto refusal = [&](const std::string& routes) {
+    write_routes(routes);
+    http::Router router;
+    router.add("GET", "/v1/books", [](const std::shared_ptr<http::Exchange>&) {});
+    return std::string(add_pages(router, folder_).message());
+  };
+  const auto route = [](const std::string& path, const std::string& file,
+                        const std::string& cache_control = "no-cache") {
+    return R"({"path":")" + path + R"(","file":")" + file +
+           R"(","content_type":"text/html","cache_control":")" + cache_control + "\"}";
+  };
+  write("a.html", "a");
+  EXPECT_EQ(refusal(route("/", "a.html")), "");
+  EXPECT_THAT(refusal(route("/v1/books", "a.html")), HasSubstr("/v1/books is served already"));
+  EXPECT_THAT(refusal(route("/", "a.html") + "," + route("/", "a.html")),
+              HasSubstr("/ is served already"));
+  for (const char* outside : {"../a.html", "/etc/passwd", "a/../../b", ".hidden", "", "a/"})
+    EXPECT_THAT(refusal(route("/", outside)), HasSubstr("no usable file name")) << outside;
+  EXPECT_THAT(refusal(route("/", "gone.html")), HasSubstr("gone.html"));
+  EXPECT_THAT(refusal(route("/", "a.html", "")), HasSubstr("/ has no cache_control"));
+  EXPECT_THAT(refusal(route("/", "a.html", "a\\r\\nSet-Cookie: b")), HasSubstr("cache_control"));
+  EXPECT_THAT(refusal("1"), HasSubstr("a route is no object"));
+  http::Router router;
+  write("routes.json", R"({"headers":{"X\r":"y"},"routes":[]})");
+  EXPECT_THAT(std::string(add_pages(router, folder_).message()), HasSubstr("headers"));
+  write("routes.json", "{");
+  EXPECT_FALSE(add_pages(router, folder_).ok());
+  EXPECT_FALSE(add_pages(router, folder_ / "none").ok());
+}
+
+}  // namespace
+}  // namespace bookstore::orchestrator

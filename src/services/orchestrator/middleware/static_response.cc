@@ -1,0 +1,42 @@
+#include "orchestrator/middleware/static_response.h"
+
+#include <utility>
+
+#include "base/bytes.h"
+#include "http/accept.h"
+#include "http/compression.h"
+#include "orchestrator/middleware/request_headers.h"
+
+namespace bookstore::orchestrator {
+
+FixedAnswer::FixedAnswer(std::string content_type, std::string body, std::string cache_control,
+                         http::Headers headers)
+    : plain_{200, headers, ""},
+      cache_control_(std::move(cache_control)),
+      headers_(std::move(headers)) {
+  base::ByteWriter hash;
+  hash.u64(base::hash64(body));
+  etag_ = "\"" + base::to_hex(hash.bytes()) + "\"";
+  const bool worth_it = http::compressible(content_type);
+  plain_.headers.set("Content-Type", std::move(content_type));
+  if (std::string packed = worth_it ? http::gzip(body, http::kGzipSmallest) : body;
+      packed.size() < body.size()) {
+    packed_ = plain_;
+    packed_->headers.set("Content-Encoding", "gzip");
+    packed_->body = std::move(packed);
+  }
+  plain_.body = std::move(body);
+}
+
+void FixedAnswer::give(http::Exchange& exchange) const {
+  const http::Request& request = exchange.request();
+  const bool packed = packed_ && http::wants_gzip(request.headers);
+  http::Response response = conditional(request, etag_, packed ? *packed_ : plain_);
+  response.headers.set("Cache-Control", cache_control_);
+  // A browser puts the headers of a 304 in place of those that it kept (RFC 9111, 3.2): without the
+  // page's own policy among them, that of the API would forbid the page its scripts.
+  for (const auto& [name, value] : headers_) response.headers.set(name, value);
+  exchange.respond(std::move(response));
+}
+
+}  // namespace bookstore::orchestrator

@@ -1,0 +1,77 @@
+#include "orchestrator/orders_api/checkout_route.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "tests/fakes/orchestrator/api_fixture.h"
+
+namespace bookstore::orchestrator {
+namespace {
+
+using ::testing::HasSubstr;
+using ::testing::Not;
+
+class CheckoutRouteTest : public ApiTest {
+ protected:
+  http::Response post(const std::string& body, const std::string& content_type) {
+    return send("POST", "/v1/checkout",
+                {{"Content-Type", content_type}, {"Idempotency-Key", "the-key-of-one-purchase"}},
+                body);
+  }
+  uint64_t started() const { return platform_->backends.runner.counters().started; }
+};
+
+TEST_F(CheckoutRouteTest, WrongFieldsAre422WithPointersAndNothingIsRun) {
+  const http::Response answer =
+      post(R"({"items":[],"card":{"number":"4242424242424242x"},"price":1})", "application/json");
+  EXPECT_EQ(answer.status, 422);
+  EXPECT_THAT(answer.body, HasSubstr("\"code\":\"validation_failed\""));
+  EXPECT_THAT(answer.body, HasSubstr("\"pointer\":\"/items\",\"code\":\"too_few\""));
+  EXPECT_THAT(answer.body, HasSubstr("\"pointer\":\"/price\",\"code\":\"unknown_field\""));
+  EXPECT_THAT(answer.body, HasSubstr("\"trace_id\":\"4bf92f3577b34da6a3ce929d0e0e4736\""));
+  EXPECT_THAT(answer.body, Not(HasSubstr("42424242")));
+  EXPECT_EQ(started(), 0u);
+}
+
+TEST_F(CheckoutRouteTest, TheClientIsWhoATrustedProxySaysItIs) {
+  std::string client;
+  platform_->services.set([&](checkout::FakeServices::Answers& answers) {
+    answers.fraud_init = [&](rpc::ServerCall&, const contracts::fraud::InitRequest& request) {
+      client = request.client_ip();
+      return contracts::fraud::InitReply();
+    };
+  });
+  const auto client_behind = [&](const std::string& peer) {
+    http::Request request{.method = "POST", .path = "/v1/checkout"};
+    request.headers = {{"Content-Type", "application/json"},
+                       {"Idempotency-Key", "the-key-of-who-is-" + peer},
+                       {"X-Forwarded-For", "8.8.8.8, 203.0.113.9"}};
+    request.remote_address = peer;
+    request.body = json::write(cart());
+    EXPECT_EQ(serve(platform_->router, std::move(request))->answer().status, 202);
+    return client;
+  };
+  EXPECT_EQ(client_behind("127.0.0.1"), "203.0.113.9");
+  EXPECT_EQ(client_behind("192.0.2.1"), "192.0.2.1");
+}
+
+TEST_F(CheckoutRouteTest, WhatIsNotJsonIs400) {
+  const http::Response answer = post(R"({"items":[],"items":[]})", "application/json");
+  EXPECT_EQ(answer.status, 400);
+  EXPECT_EQ(code(answer), "malformed_json");
+  EXPECT_THAT(answer.body, HasSubstr("duplicate key at byte"));
+}
+
+TEST_F(CheckoutRouteTest, AnotherMediaTypeIs415) {
+  const std::string body = json::write(cart());
+  for (const char* wrong : {"application/x-www-form-urlencoded", " ", "application/jsonx",
+                            "application/json; charset=latin1"}) {
+    EXPECT_EQ(post(body, wrong).status, 415) << wrong;
+  }
+  EXPECT_EQ(started(), 0u);
+  EXPECT_EQ(post(body, "application/json; charset=utf-8").status, 202);
+  EXPECT_EQ(post(body, "Application/JSON;charset=\"UTF-8\"").status, 202);
+}
+
+}  // namespace
+}  // namespace bookstore::orchestrator

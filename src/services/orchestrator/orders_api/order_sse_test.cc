@@ -1,0 +1,94 @@
+#include "orchestrator/orders_api/order_sse.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "tests/fakes/orchestrator/order_waits_fixture.h"
+
+namespace bookstore::orchestrator {
+namespace {
+
+using orders::State;
+using ::testing::HasSubstr;
+using ::testing::Not;
+using ::testing::StartsWith;
+
+class OrderEventsTest : public OrderWaitsTest {
+ protected:
+  std::shared_ptr<FakeExchange> follow(const std::string& last_event_id = "",
+                                       const std::string& order_id = "") {
+    http::Headers headers;
+    if (!last_event_id.empty()) headers.set("Last-Event-ID", last_event_id);
+    return begin("GET", "/v1/orders/" + (order_id.empty() ? order_id_ : order_id) + "/events",
+                 std::move(headers));
+  }
+  void finish_order() {
+    project(order_id_, State::kExecuting);
+    project(order_id_, State::kCompleted);
+  }
+};
+
+TEST_F(OrderEventsTest, TheOrderComesAtOnceAndAfterEachChangeUntilItsEnd) {
+  const auto stream = follow();
+  EXPECT_EQ(stream->answer().headers.get("Content-Type"), "text/event-stream");
+  EXPECT_THAT(stream->events("\n\n"), StartsWith("id: 3\ndata: {\"id\":\"ord_"));
+  project(order_id_, State::kExecuting);
+  EXPECT_THAT(stream->events("id: 4\n"), HasSubstr("\"status\":\"executing\""));
+  project(order_id_, State::kCompleted);
+  EXPECT_TRUE(stream->finished());
+  EXPECT_THAT(stream->events("id: 5\n"), HasSubstr("\"status\":\"completed\""));
+}
+
+TEST_F(OrderEventsTest, AnEventIsWhatAGetAnswers) {
+  finish_order();
+  EXPECT_THAT(follow()->events("\n\n"), HasSubstr("\ndata: " + ask()->answer().body + "\n\n"));
+}
+
+TEST_F(OrderEventsTest, WhoComesBackHearsOnlyWhatIsNew) {
+  const auto stream = follow("3");
+  stream->answer();
+  project(order_id_, State::kExecuting);
+  EXPECT_THAT(stream->events("id: 4\n"), Not(HasSubstr("id: 3\n")));
+  EXPECT_THAT(follow("2")->events("\n\n"), StartsWith("id: 4\n"));
+  EXPECT_THAT(follow("nonsense")->events("\n\n"), StartsWith("id: 4\n"));
+}
+
+TEST_F(OrderEventsTest, ABrowserThatHasTheEndIsToldToStopAsking) {
+  finish_order();
+  EXPECT_EQ(follow("5")->answer().status, 204);
+}
+
+TEST_F(OrderEventsTest, NoOrderIsAProblem) {
+  EXPECT_EQ(follow("", "ord_01J0000000000000000000000B")->answer().status, 404);
+  EXPECT_EQ(follow("", "ord_1")->answer().status, 404);
+}
+
+TEST_F(OrderEventsTest, AStreamOutlivesADatabaseThatIsAwayForAWhile) {
+  const auto stream = follow();
+  stream->events("id: 3\n");
+  TestDatabase::shared().let_in(false);
+  waits().moved(order_id_);  // which cannot be read now
+  const int fresh = follow()->answer().status;
+  TestDatabase::shared().let_in(true);
+  EXPECT_EQ(fresh, 503);
+  await_news();
+  project(order_id_, State::kExecuting);
+  EXPECT_THAT(stream->events("id: 4\n"), HasSubstr("\"status\":\"executing\""));
+}
+
+TEST_F(OrderEventsTest, ADrainingProcessEndsItsStreams) {
+  const auto stream = follow();
+  stream->answer();
+  waits().stop();
+  EXPECT_TRUE(stream->finished());
+}
+
+TEST_F(OrderEventsTest, AReaderThatLeavesIsForgotten) {
+  const auto stream = follow();
+  stream->answer();
+  stream->lose_client();
+  EXPECT_EQ(waits().waiting(), 0u);
+}
+
+}  // namespace
+}  // namespace bookstore::orchestrator

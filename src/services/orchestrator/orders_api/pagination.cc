@@ -1,0 +1,27 @@
+#include "orchestrator/orders_api/pagination.h"
+
+#include "base/ids.h"
+#include "orchestrator/middleware/request_headers.h"
+
+namespace bookstore::orchestrator {
+namespace {
+
+constexpr int64_t kOrdersMax = 100;
+
+}  // namespace
+
+void read_place(const http::Request& request, std::string& after, size_t& limit,
+                std::vector<http::ProblemError>& errors) {
+  if (const auto cursor = request.query_value("cursor")) {
+    const auto id = base::parse_order_id(*cursor);
+    if (!id) errors.push_back({"query:cursor", "invalid", "Take it from next_cursor of a page."});
+    if (id) after = id->value;
+  }
+  if (const auto text = request.query_value("limit")) {
+    const auto number = parse_number(*text, 1, kOrdersMax);
+    if (!number) errors.push_back({"query:limit", "out_of_range", "From 1 to 100."});
+    if (number) limit = static_cast<size_t>(*number);
+  }
+}
+
+}  // namespace bookstore::orchestrator

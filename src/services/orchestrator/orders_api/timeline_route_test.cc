@@ -1,0 +1,67 @@
+#include "orchestrator/orders_api/timeline_route.h"
+
+#include <gtest/gtest.h>
+
+#include "causality/shiviz.h"
+#include "tests/fakes/orchestrator/api_fixture.h"
+
+namespace bookstore::orchestrator {
+namespace {
+
+constexpr char kOrder[] = "ord_01ARZ3NDEKTSV4RRFFQ69G5FAV";
+
+class TimelineRoute : public ApiTest {
+ protected:
+  // The events of an order, once they are stored.
+  std::string stored_order() {
+    const std::string order_id = id_of(checkout(cart()));
+    while (sql("SELECT 1 FROM orders.event").rows() == 0) std::this_thread::yield();
+    return order_id;
+  }
+  http::Response timeline(const std::string& order_id, const std::string& query = "") {
+    return get("/v1/orders/" + order_id + "/timeline" + query);
+  }
+};
+
+TEST(Timeline, HasEventsAndWhatIsMissing) {
+  causality::History fraud("fraud"), door("orchestrator-1");
+  door.receive("recv ScoreOrder reply", fraud.send("send ScoreOrder reply"));
+  const orders::StoredTimeline stored{1, true, causality::make_timeline(door.events())};
+  EXPECT_EQ(
+      json::write(timeline_json({kOrder}, stored)),
+      std::string(R"({"order_id":")") + kOrder +
+          R"(","checked_attempt":1,"complete":false,"cleaned_up":true,"events":[{"host":"orchestrator-1",)"
+          R"("event":"recv ScoreOrder reply","clock":{"orchestrator-1":1}}],)"
+          R"("missing":[{"host":"fraud","events":1}]})");
+}
+
+TEST_F(TimelineRoute, TheLogIsOneThatTheCheckerTakes) {
+  const std::string order_id = stored_order();
+  EXPECT_EQ(json::parse(timeline(order_id).body)->at("order_id").as_string(), order_id);
+  const auto log = causality::read_shiviz(timeline(order_id, "?format=shiviz").body);
+  EXPECT_EQ(log.problems, std::vector<std::string>());
+  ASSERT_EQ(log.executions.size(), 1u);
+  EXPECT_EQ(log.executions[0].label, order_id);
+}
+
+TEST_F(TimelineRoute, RequestAboveDatabaseLimitReturnsOverloaded) {
+  resilience::AdaptiveLimit& limit = platform_->backends.shop.database_limit;
+  int admitted = 0;
+  while (limit.enter(resilience::Work::kCheckout)) ++admitted;
+  EXPECT_EQ(code(timeline(kOrder)), "overloaded");
+  while (admitted-- > 0) limit.abandon(resilience::Work::kCheckout);
+  EXPECT_EQ(code(timeline(kOrder)), "no_such_order");
+}
+
+TEST_F(TimelineRoute, RefusesWhatItDoesNotKnow) {
+  EXPECT_EQ(timeline(kOrder, "?format=xml").status, 400);
+  EXPECT_EQ(timeline("ord_1").status, 404);
+  EXPECT_EQ(timeline(kOrder).status, 404);
+  TestDatabase::shared().let_in(false);
+  const int away = timeline(kOrder).status;
+  TestDatabase::shared().let_in(true);
+  EXPECT_EQ(away, 503);
+}
+
+}  // namespace
+}  // namespace bookstore::orchestrator

@@ -1,0 +1,17 @@
+#pragma once
+
+#include "http/router.h"
+#include "orchestrator/admin_api/status_stream.h"
+#include "orchestrator/orders_api/subscription_registry.h"
+#include "orchestrator/route_context.h"
+#include "process/readiness.h"
+#include "telemetry/metrics.h"
+
+namespace bookstore::orchestrator {
+
+// Everything that the orchestrator serves; openapi.json describes exactly this. All arguments
+// outlive the router's server.
+void add_routes(http::Router& router, const Shop& shop, OrderWaits& waits, PlatformWatch& overview,
+                const process::Readiness& readiness, telemetry::Registry& metrics);
+
+}  // namespace bookstore::orchestrator

@@ -1,0 +1,38 @@
+#include "order_executor/clock/database_clock.h"
+
+#include "base/free_space.h"
+
+namespace bookstore::order_executor {
+namespace {
+
+// The folder is told to a connection of this machine, by a server that lets this role know.
+constexpr postgres::Statement kNow{
+    "SELECT (extract(epoch FROM clock_timestamp()) * 1000)::bigint AS now_ms, coalesce("
+    "(SELECT setting FROM pg_settings WHERE name = 'data_directory' AND inet_server_addr() IS NULL)"
+    ", '') AS folder"};
+
+}  // namespace
+
+DatabaseClock::DatabaseClock(postgres::Pool& pool, const base::Clock& clock, OnReading on_reading)
+    : pool_(pool), clock_(clock), on_reading_(std::move(on_reading)) {
+  ask();
+  task_.start({.initial_delay_ms = kIntervalMs}, [this](std::stop_token) {
+    ask();
+    return kIntervalMs;
+  });
+}
+
+void DatabaseClock::ask() {
+  const base::SteadyMs asked_ms = clock_.steady_ms();
+  const auto rows = pool_.query(kNow, {}, base::Deadline::after(clock_, kTimeoutMs));
+  const base::DurationMs took_ms = clock_.steady_ms() - asked_ms;
+  if (!rows.ok() || rows->empty() || took_ms > kTimeoutMs) return;
+  DatabaseReading reading{(*rows)[0].int64("now_ms"), clock_.wall_ms() - took_ms / 2};
+  reading.space.folder = (*rows)[0].text("folder");
+  if (const auto free_bytes = base::free_space(reading.space.folder)) {
+    reading.space.free_bytes = *free_bytes;
+  }
+  on_reading_(reading);
+}
+
+}  // namespace bookstore::order_executor

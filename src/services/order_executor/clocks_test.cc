@@ -1,0 +1,142 @@
+// The small parts a leader needs beside the log: its idea of time and the clocks of the orders.
+#include <gtest/gtest.h>
+
+#include "order_executor/clock/clock_checkpoint.h"
+#include "order_executor/clock/cluster_clock.h"
+#include "order_executor/coordinator/order_clocks.h"
+#include "tests/fakes/order_executor/simulated_disk.h"
+
+namespace bookstore::order_executor {
+namespace {
+
+using causality::VectorClock;
+
+TEST(TimeKeeper, GoesOnFromTheLastEntryAndCountsInWhatPassed) {
+  TimeKeeper keeper;
+  keeper.lead(1'000'000, std::nullopt, "boot", 500);
+  EXPECT_EQ(keeper.now_ms(700), 1'000'200);
+  EXPECT_FALSE(keeper.settled()) << "how long was nobody leading?";
+  EXPECT_FALSE(keeper.take_mark());
+  keeper.on_database_time(1'060'000, 0, 1'000);
+  EXPECT_TRUE(keeper.settled());
+  EXPECT_EQ(keeper.now_ms(1'000), 1'060'000);
+  keeper.on_database_time(9'999'999, 0, 2'000);
+  EXPECT_EQ(keeper.now_ms(2'000), 1'061'000) << "from then on only our steady clock counts";
+}
+
+TEST(TimeKeeper, ItsMarkIsLeftOnceAndWhenTheDatabasesClockWasSet) {
+  TimeKeeper keeper;
+  keeper.lead(0, std::nullopt, "boot", 500);
+  keeper.on_database_time(1'000'000, 0, 500);
+  EXPECT_EQ(keeper.take_mark(), (TimeKeeper::Mark{"boot", 999'500, 0}));
+  keeper.on_database_time(1'002'100, 0, 2'500);
+  EXPECT_FALSE(keeper.take_mark()) << "it drifts a little";
+  keeper.on_database_time(2'004'000, 0, 4'500);
+  EXPECT_EQ(keeper.take_mark(), (TimeKeeper::Mark{"boot", 999'500, 1'000'000}));
+  EXPECT_FALSE(keeper.take_mark());
+}
+
+TEST(TimeKeeper, AMarkThatIsDamagedIsAsIfThereWereNone) {
+  SimulatedDisk disk(1);
+  EXPECT_FALSE(load_time_mark(disk));
+  const TimeKeeper::Mark mark{"boot", -5, 7};
+  ASSERT_TRUE(save_time_mark(disk, mark).ok());
+  EXPECT_EQ(load_time_mark(disk), mark);
+  for (uint64_t offset = 0; offset < disk.contents("time-mark").size(); ++offset) {
+    disk.flip("time-mark", offset);
+    EXPECT_FALSE(load_time_mark(disk)) << offset;
+    disk.flip("time-mark", offset);
+  }
+}
+
+TEST(TimeKeeper, MoreThanFiveSecondsApartIsSkew) {
+  TimeKeeper keeper;
+  keeper.on_database_time(1'005'000, 1'000'000, 500);
+  EXPECT_FALSE(keeper.skewed());
+  keeper.on_database_time(1'005'001, 1'000'000, 500);
+  EXPECT_TRUE(keeper.skewed());
+  keeper.on_database_time(994'999, 1'000'000, 500);
+  EXPECT_TRUE(keeper.skewed());
+  EXPECT_EQ(keeper.offset_ms(), -5'001);
+  keeper.on_database_time(1'000'000, 1'000'000, 500);
+  EXPECT_FALSE(keeper.skewed());
+}
+
+Order order_with(const std::string& id, const VectorClock& clock) {
+  Order order;
+  order.id = {id};
+  order.clock = clock.encode();
+  return order;
+}
+
+VectorClock one(const std::string& host) {
+  VectorClock clock;
+  EXPECT_TRUE(clock.tick(host));
+  return clock;
+}
+
+TEST(OrderClocks, ALeaderContinuesTheHistoryThatTheEntryKept) {
+  Order order = order_with("a", one("orchestrator-1"));
+  OrderClocks first(1, 3);
+  order.clock = first.tick(order, "step");
+  const std::string later = first.tick(order, "step");
+
+  // The new leader knows the entry's clock, not what the old one did after it.
+  OrderClocks second(2, 4);
+  const auto clock = *VectorClock::decode(second.tick(order, "step"));
+  EXPECT_EQ(clock.at("orchestrator-1"), 1u);
+  EXPECT_EQ(clock.at("executor-1.3"), 1u);
+  EXPECT_EQ(clock.at("executor-2.4"), 1u);
+  EXPECT_EQ(VectorClock::decode(later)->compare(clock), causality::Order::kConcurrent);
+}
+
+TEST(OrderClocks, AReplyIsMergedBeforeItsOwnTick) {
+  const Order order = order_with("a", one("orchestrator-1"));
+  OrderClocks clocks(1, 1);
+  const auto sent = *VectorClock::decode(clocks.tick(order, "send Prepare"));
+  VectorClock replied = sent;
+  ASSERT_TRUE(replied.tick("inventory"));
+  const auto received =
+      *VectorClock::decode(clocks.receive(order, "recv Prepare reply", replied.encode()));
+  EXPECT_TRUE(replied.covered_by(received));
+  EXPECT_EQ(received.at("executor-1.1"), 2u);
+  EXPECT_EQ(clocks.lost(), 0u);
+}
+
+TEST(OrderClocks, WhatHappenedIsReadyOnceWhenTheOrderRestsOrEnds) {
+  const Order order = order_with("a", one("orchestrator-1"));
+  OrderClocks clocks(1, 1);
+  clocks.tick(order, "recv Submit");
+  const std::string sent = clocks.tick(order, "send Submit reply");
+  EXPECT_TRUE(clocks.take_ready().empty());
+  clocks.rest(order.id);
+  auto ready = clocks.take_ready();
+  ASSERT_EQ(ready.size(), 1u);
+  EXPECT_EQ(causality::decode_events(ready[0].host, ready[0].events)->size(), 2u);
+  const auto next = *VectorClock::decode(clocks.tick(order, "executing"));
+  EXPECT_EQ(next.at("executor-1.1"), 3u) << "it continues where it rested";
+  clocks.add(order.id, "inventory", "its events");
+  clocks.forget(order.id);
+  ready = clocks.take_ready();
+  ASSERT_EQ(ready.size(), 2u);
+  EXPECT_EQ(causality::decode_events(ready[0].host, ready[0].events)->at(0).text, "executing");
+  EXPECT_EQ(ready[1].host, "inventory");
+  EXPECT_EQ(clocks.size(), 0u);
+  clocks.add(order.id, "payment", "late");
+  EXPECT_EQ(clocks.take_ready().size(), 1u) << "a reply behind the end is kept all the same";
+}
+
+TEST(OrderClocks, WhatCannotBeReadIsCountedAndForgetsNothing) {
+  const Order order = order_with("a", one("orchestrator-1"));
+  OrderClocks clocks(1, 1);
+  const auto clock =
+      *VectorClock::decode(clocks.receive(order, "recv Prepare reply", "not a clock"));
+  EXPECT_EQ(clock.at("orchestrator-1"), 1u);
+  EXPECT_EQ(clock.at("executor-1.1"), 1u);
+  EXPECT_EQ(clocks.lost(), 1u);
+  clocks.receive(order, "recv Prepare reply", "");
+  EXPECT_EQ(clocks.lost(), 1u) << "who keeps no clock sends none";
+}
+
+}  // namespace
+}  // namespace bookstore::order_executor

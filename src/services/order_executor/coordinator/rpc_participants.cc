@@ -1,0 +1,154 @@
+#include "order_executor/coordinator/rpc_participants.h"
+
+#include <algorithm>
+
+#include "base/check.h"
+#include "causality/history.h"
+#include "contracts/methods.h"
+
+namespace bookstore::order_executor {
+namespace {
+
+namespace common = contracts::common;
+namespace inventory = contracts::inventory;
+namespace payment = contracts::payment;
+
+std::optional<ParticipantState> state_of(common::ParticipantState state) {
+  switch (state) {
+    case common::PARTICIPANT_STATE_PREPARED:
+      return ParticipantState::kPrepared;
+    case common::PARTICIPANT_STATE_REFUSED:
+      return ParticipantState::kRefused;
+    case common::PARTICIPANT_STATE_COMMITTED:
+      return ParticipantState::kCommitted;
+    case common::PARTICIPANT_STATE_ABORTED:
+      return ParticipantState::kAborted;
+    case common::PARTICIPANT_STATE_STALE_FENCE:
+      return ParticipantState::kStaleFence;
+    case common::PARTICIPANT_STATE_CONTRADICTION:
+      return ParticipantState::kContradiction;
+    case common::PARTICIPANT_STATE_PENDING:
+      return ParticipantState::kPending;
+    default:
+      return std::nullopt;
+  }
+}
+
+void fill(const OutgoingOrder& from, inventory::PrepareOrder& to) {
+  for (const Line& line : from.lines) {
+    auto& out = *to.add_lines();
+    out.set_book_id(line.book_id);
+    out.set_quantity(line.quantity);
+  }
+}
+void fill(const OutgoingOrder&, inventory::FinishOrder&) {}
+template <class M>
+void fill_amount(const base::Money& amount, M& to) {
+  to.mutable_amount()->set_currency(amount.currency);
+  to.mutable_amount()->set_minor(amount.minor);
+}
+void fill(const OutgoingOrder& from, payment::PrepareOrder& to) {
+  to.set_token(from.card_token);
+  fill_amount(from.amount, to);
+}
+void fill(const OutgoingOrder& from, payment::FinishOrder& to) {
+  fill_amount(from.amount, to);
+}
+
+// One with a clock that cannot be read leaves a gap, which the timeline shows.
+std::vector<causality::Event> events_of(const common::ParticipantOrder& order) {
+  std::vector<causality::Event> events;
+  for (const auto& event : order.events()) {
+    const auto clock = causality::VectorClock::decode(event.clock());
+    if (clock && clock->at(event.host()) > 0)
+      events.push_back({event.host(), *clock, event.text()});
+  }
+  return events;
+}
+
+std::vector<ClockedAnswer> read(const common::ParticipantReply& reply) {
+  std::vector<ClockedAnswer> answers;
+  for (const auto& order : reply.orders()) {
+    // A state of a later version is no answer: the order is asked for again.
+    const auto state = state_of(order.state());
+    if (!state) continue;
+    const auto events = events_of(order);
+    answers.push_back({{{order.order_id()}, *state, order.reason()},
+                       order.clock(),
+                       events.empty() ? std::string() : events.front().host,
+                       causality::encode_events(events)});
+  }
+  return answers;
+}
+
+template <class M>
+void call_with(rpc::Client& client, const M& method, const OutgoingCall& call,
+               rpc::CallOptions options, Participants::Done done) {
+  typename M::Request request;
+  request.set_fence(call.fence);
+  for (const OutgoingOrder& order : call.orders) {
+    auto& out = *request.add_orders();
+    out.set_order_id(order.id.value);
+    out.set_clock(order.clock);
+    fill(order, out);
+  }
+  client.call(method, request, std::move(options),
+              [done = std::move(done)](absl::StatusOr<typename M::Reply> reply) {
+                if (reply.ok()) {
+                  done(read(*reply));
+                } else {
+                  done(reply.status());
+                }
+              });
+}
+
+rpc::Client::Config participant_config(std::string name, std::vector<std::string> addresses,
+                                       const resilience::PolicyInForce* policies) {
+  return {.peer = std::move(name),
+          .addresses = std::move(addresses),
+          .policies = policies,
+          .main_work = resilience::Work::kExecution};
+}
+
+}  // namespace
+
+RpcParticipants::RpcParticipants(const Config& config, const base::Clock& clock,
+                                 base::Random& random)
+    : timeout_ms_(config.timeout_ms),
+      may_ask_(config.may_ask),
+      clock_(clock),
+      inventory_(participant_config("inventory", config.inventory, config.policies), clock, random),
+      payment_(participant_config("payment", config.payment, config.policies), clock, random) {}
+
+std::vector<rpc::BreakerReport> RpcParticipants::breakers() const {
+  std::vector<rpc::BreakerReport> breakers = inventory_.breakers();
+  for (rpc::BreakerReport& breaker : payment_.breakers()) breakers.push_back(std::move(breaker));
+  return breakers;
+}
+
+void RpcParticipants::call(const OutgoingCall& call, Done done) {
+  if (!may_ask_())
+    return done(absl::UnavailableError("the database has not said yet which breakers are forced"));
+  // The coordinator asks again by itself, with a back-off of its own.
+  const rpc::CallOptions options{.deadline = base::Deadline::after(clock_, timeout_ms_)};
+  if (call.participant == Participant::kInventory) {
+    switch (call.call) {
+      case Call::kPrepare:
+        return call_with(inventory_, inventory::kPrepare, call, options, std::move(done));
+      case Call::kCommit:
+        return call_with(inventory_, inventory::kCommit, call, options, std::move(done));
+      case Call::kAbort:
+        return call_with(inventory_, inventory::kAbort, call, options, std::move(done));
+    }
+  }
+  switch (call.call) {
+    case Call::kPrepare:
+      return call_with(payment_, payment::kPrepare, call, options, std::move(done));
+    case Call::kCommit:
+      return call_with(payment_, payment::kCommit, call, options, std::move(done));
+    case Call::kAbort:
+      return call_with(payment_, payment::kAbort, call, options, std::move(done));
+  }
+}
+
+}  // namespace bookstore::order_executor

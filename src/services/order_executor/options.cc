@@ -1,0 +1,101 @@
+#include "order_executor/options.h"
+
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_split.h"
+#include "base/status.h"
+#include "order_executor/server/event_log.h"
+#include "order_executor/storage/posix_disk.h"
+#include "process/version.h"
+#include "rpc/transport.h"
+
+namespace bookstore::order_executor {
+
+namespace {
+
+// Ticks are 50 ms long (Node::Config): a follower waits 300 to 550 ms for its leader, which speaks
+// every 100. A leader's death is to be over within a second.
+raft::Options raft_options(raft::NodeId id) {
+  raft::Options options;
+  options.id = id;
+  options.election_ticks = 6;
+  options.heartbeat_ticks = 2;
+  options.max_append_bytes = 256 << 10;        // two and an envelope in one call
+  options.disable_proposal_forwarding = true;  // whoever proposes wants to know what became of it
+  return options;
+}
+
+absl::Status wrong_member(const std::string& text) {
+  return absl::InvalidArgumentError("--members: '" + text + "' is not NUMBER=HOST:PORT");
+}
+
+}  // namespace
+
+absl::StatusOr<RpcPeers::Config> Options::group(const std::string& listen) const {
+  RpcPeers::Config config;
+  config.id = static_cast<raft::NodeId>(member_);
+  config.group = group_;
+  config.address = address_.empty() ? listen : address_;
+  const std::vector<std::string> known = absl::StrSplit(members_, ',', absl::SkipEmpty());
+  for (const std::string& text : known) {
+    const size_t equals = text.find('=');
+    uint64_t id = 0;
+    if (equals == std::string::npos || !absl::SimpleAtoi(text.substr(0, equals), &id) || id == 0 ||
+        text.find(':', equals) == std::string::npos) {
+      return wrong_member(text);
+    }
+    config.known[id] = text.substr(equals + 1);
+    const auto allowed = rpc::Transport::of_process()->allows(config.known[id]);
+    if (!allowed.ok()) return base::annotate(allowed, "--members");
+  }
+  return config;
+}
+
+void Options::declare(process::Process& process) {
+  using process::Process;
+  constexpr auto kYes = Process::Required::kYes;
+  process.option("database", &database, "PostgreSQL URL", kYes);
+  process.option("data", &data, "Directory of the write-ahead log", kYes);
+  process.addresses("inventory", &peers.inventory, "HOST:PORT of inventory", kYes);
+  process.addresses("payment", &peers.payment, "HOST:PORT of payment", kYes);
+  process.option("member", &member_, "Number of this member in its group", 1, 1'000'000);
+  process.option("members", &members_,
+                 "Where members of the group are, as far as known: 1=HOST:PORT,2=HOST:PORT,…");
+  process.flag("join", &joins_,
+               "An empty directory waits until a group takes it in, instead of founding one");
+  process.option("group", &group_, "Name of the group: the same at all members");
+  process.address("address", &address_, "HOST:PORT at which the others reach this member");
+  process.option("queue-capacity", &queue_,
+                 "Orders that may wait (0: as the group has it, at first 100000)", 0, 1'000'000);
+  process.option("executing", &executing_,
+                 "Orders executed at once (0: as the group has it, at first 64)", 0, 1'024);
+  process.option("snapshot-every", &snapshot_every_, "Entries between snapshots", 100, 10'000'000);
+  process.option("hold-format", &hold_format_,
+                 "Let the group's format rise no further, so that an older version can come back "
+                 "(0: as far as this one reads)",
+                 0, kFormat);
+  process.option("disk-reserve", &disk_reserve_mib_,
+                 "MiB of free disk space below which new orders are refused, so that accepted ones "
+                 "can be finished",
+                 0, 1'000'000);
+}
+
+Node::Config Options::node() const {
+  Node::Config config;
+  if (queue_ != 0 || executing_ != 0) {
+    Configure queue;
+    if (queue_ != 0) queue.queue_capacity = static_cast<uint64_t>(queue_);
+    if (executing_ != 0) queue.executing_capacity = static_cast<uint32_t>(executing_);
+    config.replica.queue = queue;
+  }
+  config.joins = joins_;
+  config.replica.member.raft = raft_options(static_cast<raft::NodeId>(member_));
+  config.replica.member.snapshot_every = static_cast<uint64_t>(snapshot_every_);
+  config.disk_reserve_bytes = static_cast<uint64_t>(disk_reserve_mib_) << 20;
+  config.replica.boot = boot_id();
+  if (hold_format_ != 0) config.replica.agrees_to = static_cast<uint32_t>(hold_format_);
+  config.replica.version = base::str(process::version());
+  config.on_snapshot = log_snapshot;
+  return config;
+}
+
+}  // namespace bookstore::order_executor

@@ -1,0 +1,258 @@
+#include "order_executor/replication/replica.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "base/check.h"
+#include "base/crash_point.h"
+#include "base/status.h"
+#include "order_executor/clock/clock_checkpoint.h"
+
+namespace bookstore::order_executor {
+namespace {
+
+// The longest that an entry waits for the one before it: for the log's disk or the other members.
+constexpr base::DurationMs kTogetherMs = 10;
+constexpr base::DurationMs kOursMs = 20;  // between two appends, where nobody waits for the second
+
+constexpr char kForgotten[] = "the order was finished and forgotten just now";
+
+std::optional<base::DurableWrite> write_of(const Command& command) {
+  using base::DurableWrite;
+  if (std::holds_alternative<Submit>(command)) return DurableWrite::kSubmitEntry;
+  if (std::holds_alternative<Begin>(command)) return DurableWrite::kBeginEntry;
+  if (std::holds_alternative<Decide>(command)) return DurableWrite::kDecideEntry;
+  if (std::holds_alternative<Finish>(command)) return DurableWrite::kFinishEntry;
+  if (std::holds_alternative<Park>(command)) return DurableWrite::kParkEntry;
+  if (std::holds_alternative<Resume>(command)) return DurableWrite::kResumeEntry;
+  if (std::holds_alternative<Fail>(command)) return DurableWrite::kFailEntry;
+  if (std::holds_alternative<Retire>(command)) return DurableWrite::kRetireEntry;
+  if (std::holds_alternative<Time>(command)) return DurableWrite::kTimeEntry;
+  return std::nullopt;
+}
+
+}  // namespace
+
+absl::StatusOr<std::unique_ptr<Replica>> Replica::start(Disk& disk, const Config& config,
+                                                        base::Random& random, base::SteadyMs now_ms,
+                                                        std::vector<std::string>& notes) {
+  std::unique_ptr<Replica> replica(new Replica(config, random));
+  replica->mark_ = load_time_mark(disk);
+  BOOKSTORE_ASSIGN_OR_RETURN(replica->member_,
+                             Member::start(disk, config.member, *replica, random, notes));
+  if (replica->member_->alone()) {
+    replica->member_->campaign();
+    while (const auto write = replica->next_write()) {
+      replica->written(*write, replica->write(*write), now_ms);
+    }
+    BOOKSTORE_RETURN_IF_ERROR(replica->health());
+    // A group that has shrunk to one whose log was damaged before.
+    if (!replica->leading()) return absl::DataLossError(replica->member_->abstains_because());
+  }
+  return replica;
+}
+
+void Replica::apply(raft::Index index, std::string_view bytes) {
+  auto entry = decode_entry(bytes);
+  if (!entry) {
+    unreadable_ = absl::DataLossError(
+        absl::StrCat("entry ", index, " of the order log is not one that this version can read"));
+    return;
+  }
+  if (const auto* raise = std::get_if<Raise>(&entry->command)) {
+    unreadable_ = check_format(raise->format, raise->version);
+    if (!unreadable_.ok()) return;
+  }
+  Committed committed{index, std::move(*entry), {}};
+  committed.applied = machine_.apply(index, committed.entry);
+  if (index == states_.question().index) states_.answer(machine_.state_hash());
+  if (leading_ || !waiting_.empty()) applied_.push_back(std::move(committed));
+}
+
+bool Replica::restore(std::string_view bytes) {
+  auto machine = OrderMachine::decode(bytes);
+  if (!machine) unreadable_ = OrderMachine::check_format_of(bytes);
+  if (!machine) return false;
+  machine_ = std::move(*machine);
+  return true;
+}
+
+void Replica::written(const GroupLog::Write& write, const absl::Status& status,
+                      base::SteadyMs now_ms) {
+  member_->written(write, status);
+  settle(now_ms);
+}
+
+void Replica::settle(base::SteadyMs now_ms) {
+  const std::optional<raft::Term> term = member_->leads();
+  if (leading_ && term != leading_->term) leading_.reset();
+  for (Committed& committed : std::exchange(applied_, {})) {
+    if (leading_) follow(committed);
+    answer(committed);
+    // Somebody's entry may have given the coordinator something to do.
+    wake_at_ms_ = 0;
+  }
+  answer_lost(health().ok() ? member_->applied() : raft::kEveryIndex);
+  answer_group_changes();
+  answer_reads();
+  // Entries of a coordinator before this one, of the same term, must have had their effect.
+  const bool all_applied = member_->applied() == member_->node().core().log().last_index();
+  if (term && !leading_ && all_applied && health().ok()) lead(*term, now_ms);
+}
+
+void Replica::step(base::SteadyMs now_ms) {
+  wake_at_ms_ = INT64_MAX;
+  if (leading()) take_duties(now_ms);
+  if (leading()) raise_format(now_ms);
+  if (!proposals_.empty() && now_ms >= append_due_ms()) append(now_ms);
+}
+
+base::SteadyMs Replica::wake_at_ms() const {
+  return proposals_.empty() ? wake_at_ms_ : std::min(wake_at_ms_, append_due_ms());
+}
+
+// Each append costs every member a sync and a message, whatever is in it. So while one is on its
+// way, what comes waits and goes with the next, as small segments do in TCP (RFC 896); and entries
+// of the coordinator, for which nobody waits, go with somebody's where there are many. An order
+// that is alone waits for nothing.
+base::SteadyMs Replica::append_due_ms() const {
+  const bool only_ours = std::none_of(proposals_.begin(), proposals_.end(),
+                                      [](const Proposal& proposal) { return bool(proposal.done); });
+  if (only_ours) return appended_ms_ + kOursMs;
+  return waiting_.empty() ? 0 : appended_ms_ + kTogetherMs;
+}
+
+void Replica::append(base::SteadyMs now_ms) {
+  std::vector<Proposal> batch = std::exchange(proposals_, {});
+  const base::WallMs time_ms = time_.now_ms(now_ms);
+  std::vector<std::string> entries;
+  entries.reserve(batch.size());
+  for (Proposal& proposal : batch) {
+    if (const auto write = write_of(proposal.command)) BOOKSTORE_CRASH_BEFORE_ONE(*write);
+    entries.push_back(encode_entry({time_ms, std::move(proposal.command)}, machine_.format()));
+  }
+  const auto last = leading_ ? member_->append(entries) : std::nullopt;
+  if (!last) {
+    // The coordinator counts on its proposals: the next one finds out anew what is to be done.
+    leading_.reset();
+    for (const Proposal& proposal : batch) {
+      if (proposal.done) proposal.done(nullptr);
+    }
+    return settle(now_ms);
+  }
+  raft::Index index = last->index - batch.size();
+  for (Proposal& proposal : batch) {
+    waiting_.push_back({{last->term, ++index}, std::move(proposal.done)});
+  }
+  appended_ms_ = now_ms;
+}
+
+// An entry of a later leader may stand in the place of the one that was waited for.
+void Replica::answer(const Committed& committed) {
+  answer_lost(committed.index - 1);
+  if (waiting_.empty() || waiting_.front().at.index != committed.index) return;
+  if (member_->log().storage().term(committed.index) != waiting_.front().at.term) return;
+  if (const auto write = write_of(committed.entry.command)) BOOKSTORE_CRASH_AFTER_ONE(*write);
+  const OnApplied done = std::move(waiting_.front().done);
+  waiting_.pop_front();
+  if (done) done(&committed);
+}
+
+void Replica::answer_lost(raft::Index until) {
+  while (!waiting_.empty() && waiting_.front().at.index <= until) {
+    const OnApplied done = std::move(waiting_.front().done);
+    waiting_.pop_front();
+    if (!done) continue;
+    done(health().ok() ? absl::UnavailableError("another leader was elected: ask by id")
+                       : health());
+  }
+}
+
+void Replica::submit(Submit submit, bool disk_full, Done<Submitted> done, base::SteadyMs now_ms) {
+  if (!leading()) return done(Submitted{Outcome::kNotLeader, {}, ""});
+  if (const auto known = machine_.find(submit.id)) {
+    // One with a later accept_before is an entry all the same: the id is kept for longer.
+    const bool keeps_longer = submit.accept_before_ms > machine_.accept_before_ms(submit.id);
+    if (!keeps_longer) return tell_known(submit.id, std::move(done), now_ms);
+  } else if (disk_full) {
+    return done(Submitted{Outcome::kDiskFull, {}, ""});
+  }
+  proposals_.push_back(
+      {std::move(submit), [this, done = std::move(done)](absl::StatusOr<const Committed*> entry) {
+         if (!entry.ok()) return done(entry.status());
+         if (*entry == nullptr) return done(Submitted{Outcome::kNotLeader, {}, ""});
+         done(answer_of(**entry));
+       }});
+}
+
+// Others may have applied more than this member by now, and told it: nobody is told less
+// afterwards.
+void Replica::tell_known(const base::OrderId& id, Done<Submitted> done, base::SteadyMs now_ms) {
+  read(
+      [this, id, done = std::move(done)](const absl::Status& current) {
+        if (!current.ok()) return done(current);
+        const auto known = machine_.find(id);
+        if (!known) return done(absl::UnavailableError(kForgotten));
+        done(Submitted{Outcome::kKnown, *known, ""});
+      },
+      now_ms);
+}
+
+absl::StatusOr<Replica::Submitted> Replica::answer_of(const Committed& committed) {
+  const base::OrderId& id = std::get<Submit>(committed.entry.command).id;
+  // After a while without the others, the order's whole life may have been applied at once.
+  const auto known = machine_.find(id);
+  const bool had_it = committed.applied.verdict == Verdict::kApplied ||
+                      committed.applied.verdict == Verdict::kKnown;
+  if (had_it && !known) return absl::UnavailableError(kForgotten);
+  switch (committed.applied.verdict) {
+    case Verdict::kApplied: {
+      // Deposed meanwhile, it has accepted the order all the same: its entry is committed.
+      std::string clock = known->clock;
+      if (leading_) clock = leading_->clocks.tick(*machine_.order(id), "send Submit reply");
+      if (leading_) leading_->clocks.rest(id);
+      return Submitted{Outcome::kAccepted, *known, std::move(clock)};
+    }
+    case Verdict::kKnown:
+      return Submitted{Outcome::kKnown, *known, ""};
+    case Verdict::kExpired:
+      return Submitted{Outcome::kExpired, {}, ""};
+    case Verdict::kQueueFull:
+      return Submitted{Outcome::kQueueFull, {}, ""};
+    case Verdict::kNoEffect:
+    case Verdict::kIllegal:
+      break;
+  }
+  BOOKSTORE_CHECK(false,
+                  "a Submit has no such verdict: ", static_cast<int>(committed.applied.verdict));
+}
+
+void Replica::administer(Planner plan, const base::OrderId& id, Done<AdminAnswer> done) {
+  if (!leading()) return done(AdminAnswer());
+  Plan planned = plan(machine_, id);
+  if (const auto* refusal = std::get_if<Refusal>(&planned)) return done(refuse(id, *refusal));
+  Command& command = std::get<Command>(planned);
+  add_clock(command);  // a person's decision is an event, too
+  proposals_.push_back(
+      {std::move(command), [this, plan, id, done](absl::StatusOr<const Committed*> entry) {
+         if (!entry.ok()) return done(entry.status());
+         if (*entry == nullptr) return done(AdminAnswer());
+         if ((*entry)->applied.verdict == Verdict::kApplied) {
+           const auto known = machine_.find(id);
+           if (!known) return done(absl::UnavailableError(kForgotten));
+           return done(AdminAnswer{AdminAnswer::Outcome::kDone, {}, *known});
+         }
+         // An entry in front of ours changed the order: asked again about what it
+         // is now.
+         administer(plan, id, done);
+       }});
+}
+
+Replica::AdminAnswer Replica::refuse(const base::OrderId& id, const Refusal& refusal) const {
+  const auto known = machine_.find(id);
+  if (!known) return {AdminAnswer::Outcome::kUnknownOrder, refusal, {}};
+  return {AdminAnswer::Outcome::kRefused, refusal, *known};
+}
+
+}  // namespace bookstore::order_executor

@@ -1,0 +1,335 @@
+// The executor on a disk that forgets, with participants that come and go: whatever happens, an
+// accepted order is executed exactly once.
+#include "order_executor/replication/replica.h"
+
+#include <gtest/gtest.h>
+
+#include <map>
+#include <set>
+
+#include "absl/strings/str_cat.h"
+#include "base/bytes.h"
+#include "base/status.h"
+#include "order_executor/storage/bootstrap.h"
+#include "tests/fakes/order_executor/fake_participants.h"
+#include "tests/fakes/order_executor/simulated_disk.h"
+
+namespace bookstore::order_executor {
+namespace {
+
+constexpr base::WallMs kStart = 1'790'000'000'000;
+
+Replica::Config small() {
+  Replica::Config config;
+  config.member.log.segment_size = 2'048;  // rolls often
+  config.member.snapshot_every = 30;
+  return config;
+}
+
+// As a node starts it.
+absl::StatusOr<std::unique_ptr<Replica>> start(Disk& disk, base::Random& random,
+                                               base::SteadyMs now_ms = 0) {
+  std::vector<std::string> notes;
+  BOOKSTORE_RETURN_IF_ERROR(adopt(disk, small().member));
+  return Replica::start(disk, small(), random, now_ms, notes);
+}
+
+// Shoppers, participants, a projection and one machine that loses power now and then.
+class World {
+ public:
+  explicit World(uint64_t seed)
+      : random_(seed), disk_(seed), participants_({{"rare", 5}, {"common", 10'000}}) {}
+
+  // Power, if it was lost, is back. False when it is lost again while the log is read.
+  bool boot() {
+    if (disk_.died()) disk_.power_loss();
+    calls_.clear();
+    auto started = start(disk_, random_, now_ms_);
+    if (!started.ok()) {
+      EXPECT_TRUE(disk_.died()) << started.status();
+      return false;
+    }
+    replica_ = std::move(*started);
+    replica_->on_database_time(kStart + now_ms_, kStart + now_ms_, now_ms_);
+    check_promises();
+    carry_out(replica_->take_work());
+    return true;
+  }
+
+  void lose_power_after(uint64_t operations) { disk_.die_after(operations); }
+  bool powered() const { return !disk_.died(); }
+  void shop(uint64_t orders) {
+    for (uint64_t i = 0; i < orders; ++i) {
+      Submit submit{{absl::StrCat("order-", ++shopped_)}, {}, {"EUR", 500}, "good"};
+      const char* books[] = {"rare", "common"};
+      const char* tokens[] = {"good", "declined", "pending", "no_capture"};
+      submit.lines.push_back(
+          {books[random_.below(2)], static_cast<uint32_t>(1 + random_.below(2))});
+      submit.card_token = tokens[random_.below(4)];
+      submit.shipping_class = static_cast<ShippingClass>(random_.below(3));
+      submit.accept_before_ms = kStart + now_ms_ + 120'000;
+      inbox_.push_back(std::move(submit));
+    }
+  }
+  // Commits, sends, answers: one turn of the node's loop. False when the power went.
+  bool turn(bool participants_well) {
+    now_ms_ += static_cast<base::DurationMs>(random_.below(300));
+    for (Submit& submit : std::exchange(inbox_, {})) {
+      replica_->submit(
+          submit, false,
+          [this, id = submit.id](const auto& answer) {
+            // This is where a shopper would be told 202.
+            if (answer.ok() && answer->outcome == Replica::Outcome::kAccepted) promised_.insert(id);
+          },
+          now_ms_);
+    }
+    replica_->step(now_ms_);
+    carry_out(replica_->take_work());
+    while (const auto write = replica_->next_write()) {
+      replica_->written(*write, replica_->write(*write), now_ms_);
+    }
+    carry_out(replica_->take_work());
+    if (const auto snapshot = replica_->next_save()) {
+      replica_->saved(snapshot, replica_->save(*snapshot));
+    }
+    if (!replica_->health().ok() || disk_.died()) return false;
+    answer(participants_well);
+    EXPECT_EQ(participants_.audit(), "");
+    return true;
+  }
+
+  bool at_rest() const {
+    return inbox_.empty() && calls_.empty() && replica_->machine().waiting() == 0 &&
+           replica_->machine().executing().empty();
+  }
+
+  void settle_payments() { participants_.settle(); }
+  Replica& replica() { return *replica_; }
+  const FakeParticipants& participants() const { return participants_; }
+  size_t promised() const { return promised_.size(); }
+  size_t boots_with_orders() const { return boots_with_orders_; }
+
+  // Everything promised is terminal or parked, and what happened at the participants agrees.
+  void check_rest() {
+    std::map<State, int> ends;
+    for (const base::OrderId& id : promised_) {
+      const auto row = rows_.find(id);
+      ASSERT_NE(row, rows_.end()) << id.value;
+      const State state = row->second;
+      ASSERT_TRUE(orders::terminal(state) || state == State::kNeedsAttention) << id.value;
+      const auto [authorised, captured, voided] = participants_.effects(id);
+      EXPECT_EQ(captured, state == State::kCompleted ? 1 : 0) << id.value;
+      EXPECT_EQ(participants_.held(id) == inventory::State::kCommitted, captured == 1) << id.value;
+      if (state == State::kFailed) {
+        EXPECT_EQ(authorised, voided) << id.value;
+      }
+      EXPECT_EQ(participants_.audit(id), "");
+      ++ends[state];
+    }
+    EXPECT_EQ(participants_.audit(), "");
+  }
+
+ private:
+  void carry_out(const Replica::Work& work) {
+    for (const Replica::OutgoingList& list : work.calls) calls_.push_back(list);
+    // A new leader projects what is not retired.
+    for (const Transition& order : work.unretired) project(order.id, order.to);
+    for (const Transition& transition : work.transitions) project(transition.id, transition.to);
+  }
+
+  // The projection's rows: a terminal state is never left, whatever a new leader projects again.
+  void project(const base::OrderId& id, State state) {
+    const auto [row, fresh] = rows_.try_emplace(id, state);
+    if (!fresh && orders::terminal(row->second)) {
+      EXPECT_EQ(row->second, state) << id.value << " left its terminal state";
+    }
+    row->second = state;
+    if (orders::terminal(state)) replica_->on_projected({{id, 0}});
+  }
+
+  void check_promises() {
+    for (const base::OrderId& id : promised_) {
+      const auto known = replica_->machine().find(id);
+      const auto row = rows_.find(id);
+      // Retired and forgotten orders live on in their terminal rows.
+      const bool done = row != rows_.end() && orders::terminal(row->second);
+      ASSERT_TRUE(known.has_value() || done) << "lost: " << id.value;
+    }
+    boots_with_orders_ += replica_->machine().orders().empty() ? 0 : 1;
+  }
+
+  // Every call under way arrives, or is lost, or takes effect and its answer is lost.
+  void answer(bool well) {
+    for (const auto& [send, call, coordinator] : std::exchange(calls_, {})) {
+      const uint64_t luck = well ? 0 : random_.below(4);
+      absl::StatusOr<std::vector<ClockedAnswer>> reply = absl::UnavailableError("lost");
+      if (luck != 3) {
+        auto answers = participants_.call(call);
+        if (luck != 2) reply = std::move(answers);
+      }
+      replica_->on_reply(send, coordinator, reply, now_ms_);
+    }
+  }
+
+  base::SeededRandom random_;
+  SimulatedDisk disk_;
+  FakeParticipants participants_;
+  std::unique_ptr<Replica> replica_;
+  base::DurationMs now_ms_ = 0;
+  uint64_t shopped_ = 0;
+  std::vector<Submit> inbox_;
+  std::vector<Replica::OutgoingList> calls_;
+  std::set<base::OrderId> promised_;
+  std::map<base::OrderId, State> rows_;
+  size_t boots_with_orders_ = 0;
+};
+
+void run_to_rest(World& world) {
+  for (int turn = 0; turn < 2'000; ++turn) {
+    if (!world.turn(true)) FAIL() << "power was not to be lost any more";
+    if (world.at_rest()) return;
+  }
+  FAIL() << "never at rest";
+}
+
+TEST(Replica, NoPromisedOrderIsLostOrDoneTwiceWhereverThePowerGoes) {
+  size_t promised = 0;
+  size_t boots_with_orders = 0;
+  for (uint64_t crash_at = 0; crash_at < 80; ++crash_at) {
+    World world(crash_at);
+    base::SeededRandom random(crash_at);
+    world.lose_power_after(crash_at);
+    for (int life = 0; life < 6; ++life) {
+      if (!world.boot()) {
+        continue;
+      }
+      for (int turn = 0; turn < 25; ++turn) {
+        world.shop(random.below(3));
+        if (!world.turn(false)) break;
+      }
+      if (world.powered()) world.lose_power_after(random.below(60));
+    }
+    // From here on all is well.
+    world.settle_payments();
+    bool booted = world.boot();
+    // At most once more: the power that goes in this start was to go before.
+    if (!booted) booted = world.boot();
+    ASSERT_TRUE(booted && world.powered()) << "crash at " << crash_at;
+    world.lose_power_after(UINT32_MAX);
+    run_to_rest(world);
+    world.check_rest();
+    promised += world.promised();
+    boots_with_orders += world.boots_with_orders();
+    if (HasFatalFailure() || HasFailure()) FAIL() << "crash at " << crash_at;
+  }
+  EXPECT_GT(promised, 1'500u);
+  EXPECT_GT(boots_with_orders, 150u);
+}
+
+std::string newer_promise(const SimulatedDisk& disk) {
+  const auto sequence = [&](const char* name) {
+    const std::string bytes = disk.contents(name);
+    return base::ByteReader(std::string_view(bytes).substr(12)).u64();
+  };
+  return sequence("promise-0.bin") > sequence("promise-1.bin") ? "promise-0.bin" : "promise-1.bin";
+}
+
+TEST(Replica, EachStartIsATermOfItsOwnAlsoWhenItsBatchHadToBeCut) {
+  base::SeededRandom random(1);
+  for (const bool promise_too : {false, true}) {
+    SimulatedDisk disk(1);
+    ASSERT_TRUE(start(disk, random).ok());
+    const uint64_t term = start(disk, random).value()->term();
+    EXPECT_EQ(term, 2u);
+    const std::string name = segment_name(1);
+    disk.flip(name, disk.contents(name).find_last_not_of('\0'));
+    if (promise_too) disk.flip(newer_promise(disk), 20);
+    const auto restarted = start(disk, random);
+    ASSERT_TRUE(restarted.ok()) << restarted.status();
+    EXPECT_GT((*restarted)->term(), term) << promise_too;
+  }
+}
+
+TEST(Replica, AnEntryOfALaterVersionStopsTheStart) {
+  SimulatedDisk disk(1);
+  base::SeededRandom random(1);
+  ASSERT_TRUE(adopt(disk, small().member).ok());
+  {
+    Wal::Recovered recovered;
+    auto wal = Wal::open(
+        disk, {}, [](const LogEntry&) {}, recovered);
+    const std::string first = encode_entry({kStart, Time{}});
+    ASSERT_TRUE((*wal)->append(std::nullopt, {{1, 1, first}, {1, 2, "from the future"}}).ok());
+  }
+  const auto replica = start(disk, random);
+  EXPECT_EQ(replica.status().code(), absl::StatusCode::kDataLoss);
+  EXPECT_NE(replica.status().message().find("entry 2"), std::string::npos) << replica.status();
+}
+
+TEST(Replica, WhoCannotReadTheGroupsFormatSaysWhichVersionCan) {
+  SimulatedDisk disk(1);
+  base::SeededRandom random(1);
+  ASSERT_TRUE(adopt(disk, small().member).ok());
+  {
+    Wal::Recovered recovered;
+    auto wal = Wal::open(
+        disk, {}, [](const LogEntry&) {}, recovered);
+    const std::string first = encode_entry({kStart, Time{}});
+    // Still written in the old format, and therefore read.
+    const std::string raise = encode_entry({kStart, Raise{kFormat + 1, "9.1 (abc)"}});
+    ASSERT_TRUE((*wal)->append(std::nullopt, {{1, 1, first}, {1, 2, raise}, {1, 3, "new"}}).ok());
+  }
+  const auto replica = start(disk, random);
+  EXPECT_EQ(replica.status().code(), absl::StatusCode::kFailedPrecondition);
+  EXPECT_NE(replica.status().message().find("install version 9.1 (abc) or a newer one"),
+            std::string::npos)
+      << replica.status();
+}
+
+TEST(Replica, WhoCannotReadTheGroupsFormatDoesNotJoin) {
+  SimulatedDisk disk(1);
+  base::SeededRandom random(1);
+  std::vector<std::string> notes;
+  const auto replica = Replica::start(disk, small(), random, 0, notes).value();
+  replica->hear(2, {.reads = kFormat + 1, .group_format = kFormat}, 0);
+  EXPECT_EQ(replica->outdated(), "");
+  replica->hear(2, {.reads = kFormat + 1, .group_format = kFormat + 1, .group_version = "9.1"}, 0);
+  EXPECT_NE(replica->outdated().find("install version 9.1"), std::string::npos);
+  raft::Message append{.type = raft::MessageType::kAppend, .from = 2, .to = 1, .term = 5};
+  replica->receive(2, append, 0);
+  EXPECT_TRUE(replica->take_work().letters.empty());
+  EXPECT_EQ(replica->term(), 0u) << "it has not even heard that there is a leader";
+}
+
+TEST(Replica, AnEntryCostsOneSync) {
+  SimulatedDisk disk(1);
+  base::SeededRandom random(1);
+  const auto replica = start(disk, random).value();
+  replica->on_database_time(kStart, kStart, 0);
+  const uint64_t before = replica->member().log().wal().counters().batches;
+  for (int i = 0; i < 10; ++i) {
+    int accepted = 0;
+    for (int order = 0; order < 3; ++order) {
+      Submit submit{{absl::StrCat(i, "-", order)}, {{"book", 1}}, {"EUR", 500}, "good"};
+      submit.accept_before_ms = kStart + 1'000;
+      replica->submit(
+          submit, false,
+          [&](const auto& answer) {
+            accepted += answer->outcome == Replica::Outcome::kAccepted ? 1 : 0;
+          },
+          0);
+    }
+    replica->step(0);
+    int writes = 0;
+    while (const auto write = replica->next_write()) {
+      replica->written(*write, replica->write(*write), 0);
+      ++writes;
+    }
+    EXPECT_EQ(writes, 1);
+    EXPECT_EQ(accepted, 3);
+  }
+  EXPECT_EQ(replica->member().log().wal().counters().batches - before, 10u);
+}
+
+}  // namespace
+}  // namespace bookstore::order_executor

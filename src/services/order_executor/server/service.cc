@@ -1,0 +1,220 @@
+#include "order_executor/server/service.h"
+
+#include "base/check.h"
+#include "base/status.h"
+#include "order_executor/server/proto_convert.h"
+#include "process/version.h"
+#include "rpc/breaker_wire.h"
+#include "rpc/error_detail.h"
+
+namespace bookstore::order_executor {
+namespace {
+
+namespace wire = contracts::executor;
+
+constexpr int kLinesMax = 100;
+constexpr uint32_t kQuantityMax = 99;
+constexpr size_t kTokenLengthMax = 64;
+
+wire::SubmitOutcome wire_outcome(Node::Outcome outcome) {
+  switch (outcome) {
+    case Node::Outcome::kAccepted:
+      return wire::SUBMIT_OUTCOME_ACCEPTED;
+    case Node::Outcome::kKnown:
+      return wire::SUBMIT_OUTCOME_KNOWN;
+    case Node::Outcome::kNotLeader:
+      return wire::SUBMIT_OUTCOME_NOT_LEADER;
+    case Node::Outcome::kQueueFull:
+      return wire::SUBMIT_OUTCOME_QUEUE_FULL;
+    case Node::Outcome::kExpired:
+      return wire::SUBMIT_OUTCOME_EXPIRED;
+    case Node::Outcome::kDiskFull:
+      return wire::SUBMIT_OUTCOME_DISK_FULL;
+  }
+  BOOKSTORE_CHECK(false, "no such outcome");
+}
+
+std::optional<ShippingClass> read_class(contracts::common::ShippingClass shipping_class) {
+  switch (shipping_class) {
+    case contracts::common::SHIPPING_CLASS_EXPRESS:
+      return ShippingClass::kExpress;
+    case contracts::common::SHIPPING_CLASS_STANDARD:
+      return ShippingClass::kStandard;
+    case contracts::common::SHIPPING_CLASS_ECONOMY:
+      return ShippingClass::kEconomy;
+    default:
+      return std::nullopt;
+  }
+}
+
+absl::Status wrong(std::string_view what) {
+  return rpc::refuse(absl::StatusCode::kInvalidArgument, "bad_request", what);
+}
+
+absl::StatusOr<std::vector<Line>> read_lines(const wire::SubmitRequest& request) {
+  if (request.lines_size() < 1 || request.lines_size() > kLinesMax) {
+    return wrong("an order has 1 to 100 lines");
+  }
+  std::vector<Line> lines;
+  for (const auto& line : request.lines()) {
+    if (!base::valid_book_id(line.book_id())) return wrong("a book id is not well formed");
+    if (line.quantity() < 1 || line.quantity() > kQuantityMax) {
+      return wrong("a quantity is not between 1 and 99");
+    }
+    lines.push_back({line.book_id(), line.quantity()});
+  }
+  return lines;
+}
+
+wire::SubmitReply write(const Node::Submitted& submitted) {
+  wire::SubmitReply reply;
+  reply.set_outcome(wire_outcome(submitted.outcome));
+  if (submitted.outcome == Node::Outcome::kAccepted || submitted.outcome == Node::Outcome::kKnown) {
+    reply.set_state(wire_state(submitted.known.state));
+    reply.set_index(submitted.known.index);
+  }
+  reply.set_clock(submitted.clock);
+  return reply;
+}
+
+wire::StatusReply write(const Node::Status& snapshot) {
+  wire::StatusReply reply;
+  reply.set_leader(snapshot.leader);
+  reply.set_term(snapshot.term);
+  reply.set_last_index(snapshot.last_index);
+  reply.set_applied_index(snapshot.applied_index);
+  reply.set_waiting(snapshot.waiting);
+  reply.set_executing(snapshot.executing);
+  reply.set_parked(snapshot.parked);
+  reply.set_inventory_paused(snapshot.inventory_paused);
+  reply.set_payment_paused(snapshot.payment_paused);
+  reply.set_not_ready_reason(snapshot.not_ready_reason);
+  reply.set_disk_full(snapshot.disk_full);
+  reply.set_member(snapshot.member);
+  reply.set_committed_index(snapshot.committed_index);
+  reply.set_snapshot_index(snapshot.snapshot_index);
+  reply.set_version(base::str(process::version()));
+  reply.set_warning(snapshot.warning);
+  reply.set_format(snapshot.format);
+  reply.set_format_version(snapshot.format_version);
+  reply.set_reads(kFormat);
+  const auto state = snapshot.states.answers.find(snapshot.member);
+  if (state != snapshot.states.answers.end()) {
+    reply.set_state_index(snapshot.states.index);
+    reply.set_state_hash(state->second);
+  }
+  if (snapshot.group == nullptr) return reply;
+  reply.set_leader_id(snapshot.group->leader_id);
+  reply.set_leader_address(snapshot.group->leader_address);
+  reply.set_outside(snapshot.group->outside);
+  reply.set_group(snapshot.group->name);
+  for (const Node::GroupView::One& one : snapshot.group->members) {
+    auto& member = *reply.add_members();
+    member.set_id(one.id);
+    member.set_address(one.address);
+    member.set_role(one.learner ? wire::MEMBER_ROLE_LEARNER : wire::MEMBER_ROLE_VOTER);
+    member.set_match_index(one.match_index);
+    member.set_active(one.active);
+    member.set_snapshot(one.snapshot);
+    member.set_reads(one.reads);
+  }
+  return reply;
+}
+
+std::string leader_hint(const Node& node) {
+  const auto group = node.status().group;
+  return group == nullptr ? "" : group->leader_address;
+}
+
+template <class Reply>
+Reply timed(const Node& node, Reply reply) {
+  reply.set_time_ms(node.time_ms().value_or(0));
+  return reply;
+}
+
+void add_submit(rpc::Server& server, Node& node) {
+  server.handle_async(
+      wire::kSubmit, [&node](std::shared_ptr<rpc::ServerCall> call, wire::SubmitRequest request,
+                             std::function<void(absl::StatusOr<wire::SubmitReply>)> respond) {
+        auto submit = read_submit(request, call->incoming_clock());
+        if (!submit.ok()) return respond(submit.status());
+        node.submit(std::move(*submit),
+                    [&node, call, respond](absl::StatusOr<Node::Submitted> result) {
+                      if (!result.ok()) return respond(result.status());
+                      const auto clock = causality::VectorClock::decode(result->clock);
+                      if (clock) call->set_reply_clock(*clock);
+                      wire::SubmitReply reply = write(*result);
+                      reply.set_term(node.status().term);
+                      if (result->outcome == Node::Outcome::kNotLeader) {
+                        reply.set_leader_hint(leader_hint(node));
+                      }
+                      respond(timed(node, std::move(reply)));
+                    });
+      });
+}
+
+void add_get_order(rpc::Server& server, Node& node) {
+  server.handle_async(
+      wire::kGetOrder, [&node](std::shared_ptr<rpc::ServerCall>, wire::GetOrderRequest request,
+                               std::function<void(absl::StatusOr<wire::GetOrderReply>)> respond) {
+        node.find({request.order_id()}, [&node, respond](absl::StatusOr<Node::Found> found) {
+          if (!found.ok()) return respond(found.status());
+          wire::GetOrderReply reply =
+              found->known ? wire_order(*found->known) : wire::GetOrderReply();
+          reply.set_leader_term(found->leader_term);
+          respond(timed(node, std::move(reply)));
+        });
+      });
+}
+
+void add_status(rpc::Server& server, Node& node, const RpcParticipants& participants) {
+  server.handle_async(
+      wire::kStatus,
+      [&node, &participants](std::shared_ptr<rpc::ServerCall>, wire::StatusRequest request,
+                             std::function<void(absl::StatusOr<wire::StatusReply>)> respond) {
+        wire::StatusReply reply = write(node.status());
+        if (request.with_breakers()) {
+          for (const rpc::BreakerReport& breaker : participants.breakers())
+            *reply.add_breakers() = rpc::write_breaker(breaker);
+        }
+        respond(timed(node, std::move(reply)));
+      });
+}
+
+}  // namespace
+
+absl::StatusOr<Submit> read_submit(const wire::SubmitRequest& request,
+                                   const causality::VectorClock& carried) {
+  Submit submit;
+  const auto id = base::parse_order_id(request.order_id());
+  if (!id) return wrong("the order id is not well formed");
+  submit.id = *id;
+  BOOKSTORE_ASSIGN_OR_RETURN(submit.lines, read_lines(request));
+  submit.amount = {request.amount().currency(), request.amount().minor()};
+  if (submit.amount.currency.size() != 3 || submit.amount.minor <= 0) {
+    return wrong("the amount is not well formed");
+  }
+  submit.card_token = request.card_token();
+  if (submit.card_token.empty() || submit.card_token.size() > kTokenLengthMax) {
+    return wrong("the card token is not well formed");
+  }
+  const auto shipping_class = read_class(request.shipping_class());
+  if (!shipping_class) return wrong("the shipping class is unknown");
+  submit.shipping_class = *shipping_class;
+  auto clock = request.clock().empty() ? causality::VectorClock()
+                                       : causality::VectorClock::decode(request.clock());
+  if (!clock || !clock->merge(carried)) return wrong("the clock is not readable");
+  submit.clock = clock->encode();
+  submit.accept_before_ms = request.accept_before_ms();
+  return submit;
+}
+
+void add_service(rpc::Server& server, Node& node, const RpcParticipants& participants) {
+  add_submit(server, node);
+  add_get_order(server, node);
+  add_status(server, node, participants);
+  add_admin(server, node);
+  add_group(server, node);
+}
+
+}  // namespace bookstore::order_executor

@@ -1,0 +1,279 @@
+// The bytes of the whole state of an OrderMachine (base/bytes.h), and their hash. One state has one
+// encoding: ids ascend, nothing is optional. First come the format and a version that reads it, in
+// every format from 3 on, so that whoever cannot read the rest can say what to install.
+#include "base/bytes.h"
+#include "base/check.h"
+#include "order_executor/state_machine/order_state_machine.h"
+
+namespace bookstore::order_executor {
+namespace {
+
+using base::ByteReader;
+using base::ByteWriter;
+
+constexpr uint8_t kFirstMachine = 1;  // instead of the first format of groups
+constexpr uint32_t kNamesItsFormat = 3;
+
+// Takes what a ByteWriter takes and keeps the hash of it: an order is hashed with each of its
+// changes.
+class HashWriter {
+ public:
+  void u8(uint8_t value) {
+    make_room(1);
+    buffer_[size_++] = static_cast<char>(value);
+  }
+  void u32(uint32_t value) { number(value, 4); }
+  void u64(uint64_t value) { number(value, 8); }
+  void varint(uint64_t value) { number(value, 8); }
+  void string(std::string_view value) {
+    varint(value.size());
+    make_room(value.size());
+    if (value.size() > sizeof(buffer_)) {
+      hash_ = base::hash64(value, hash_);
+      return;
+    }
+    value.copy(buffer_ + size_, value.size());
+    size_ += value.size();
+  }
+  uint64_t hash() const { return base::hash64({buffer_, size_}, hash_); }
+
+ private:
+  void number(uint64_t value, size_t bytes) {
+    make_room(bytes);
+    for (size_t i = 0; i < bytes; ++i) buffer_[size_ + i] = static_cast<char>(value >> (8 * i));
+    size_ += bytes;
+  }
+  void make_room(size_t bytes) {
+    if (size_ + bytes <= sizeof(buffer_)) return;
+    hash_ = hash();
+    size_ = 0;
+  }
+
+  char buffer_[1'024];
+  size_t size_ = 0;
+  uint64_t hash_ = 0;  // of what was in the buffer before
+};
+
+template <class Writer>
+void write_order(const Order& order, Writer& out) {
+  out.string(order.id.value);
+  out.u8(static_cast<uint8_t>(order.state));
+  out.u64(order.accepted_index);
+  out.u64(order.index);
+  out.u64(static_cast<uint64_t>(order.changed_ms));
+  out.u64(static_cast<uint64_t>(order.key));
+  out.varint(order.lines.size());
+  for (const Line& line : order.lines) {
+    out.string(line.book_id);
+    out.varint(line.quantity);
+  }
+  out.string(order.amount.currency);
+  out.u64(static_cast<uint64_t>(order.amount.minor));
+  out.string(order.card_token);
+  out.u8(static_cast<uint8_t>(order.shipping_class));
+  out.u64(static_cast<uint64_t>(order.accept_before_ms));
+  out.u8(static_cast<uint8_t>(order.decision));
+  out.u8(static_cast<uint8_t>(order.abort_scope));
+  out.u8(static_cast<uint8_t>(order.park_kind));
+  out.string(order.reason);
+  out.string(order.clock);
+}
+
+template <class Writer>
+void write_configuration(const Configure& configuration, Writer& out) {
+  out.u64(configuration.queue_capacity);
+  out.u32(configuration.executing_capacity);
+  for (const auto offset : configuration.class_offset_ms) out.u64(static_cast<uint64_t>(offset));
+}
+
+// The states that the log gives an order.
+bool of_the_log(State state) {
+  return state == State::kAccepted || state == State::kExecuting || state == State::kCompleted ||
+         state == State::kFailed || state == State::kNeedsAttention || state == State::kCanceled;
+}
+
+class Reader {
+ public:
+  explicit Reader(std::string_view bytes) : in_(bytes) {}
+
+  ByteReader& in() { return in_; }
+  bool ok() const { return valid_ && in_.ok(); }
+  void expect(bool condition) { valid_ = valid_ && condition; }
+
+  template <class Enum>
+  Enum enumerator(Enum first, Enum last) {
+    const uint8_t value = in_.u8();
+    expect(value >= static_cast<uint8_t>(first) && value <= static_cast<uint8_t>(last));
+    return static_cast<Enum>(value);
+  }
+  State state() {
+    const State state = enumerator(State::kReceived, State::kCanceled);
+    expect(of_the_log(state));
+    return state;
+  }
+  int64_t i64() { return static_cast<int64_t>(in_.u64()); }
+
+  Order order() {
+    Order order;
+    order.id = {in_.string()};
+    order.state = state();
+    order.accepted_index = in_.u64();
+    order.index = in_.u64();
+    order.changed_ms = i64();
+    order.key = i64();
+    for (uint64_t count = in_.varint(); ok() && count > 0; --count) {
+      Line line;
+      line.book_id = in_.string();
+      const uint64_t quantity = in_.varint();
+      expect(quantity <= UINT32_MAX);
+      line.quantity = static_cast<uint32_t>(quantity);
+      order.lines.push_back(std::move(line));
+    }
+    order.amount.currency = in_.string();
+    order.amount.minor = i64();
+    order.card_token = in_.string();
+    order.shipping_class = enumerator(ShippingClass::kExpress, ShippingClass::kEconomy);
+    order.accept_before_ms = i64();
+    order.decision = enumerator(Decision::kNone, Decision::kAbort);
+    order.abort_scope = enumerator(AbortScope::kNobody, AbortScope::kBoth);
+    order.park_kind = enumerator(ParkKind::kContradiction, ParkKind::kCaptureRefused);
+    order.reason = in_.string();
+    order.clock = in_.string();
+    return order;
+  }
+
+  Configure configuration() {
+    Configure configuration;
+    configuration.queue_capacity = in_.u64();
+    configuration.executing_capacity = in_.u32();
+    for (auto& offset : configuration.class_offset_ms) offset = i64();
+    return configuration;
+  }
+
+ private:
+  ByteReader in_;
+  bool valid_ = true;
+};
+
+}  // namespace
+
+template <class Writer>
+void OrderMachine::write_head(Writer& out) const {
+  if (format_ >= kNamesItsFormat) {
+    out.u8(static_cast<uint8_t>(format_));
+    out.string(format_version_);
+  } else {
+    out.u8(kFirstMachine);
+  }
+  out.u64(applied_index_);
+  out.u64(static_cast<uint64_t>(time_ms_));
+  out.u64(illegal_);
+  out.u64(queue_.dispatched());
+  write_configuration(configuration_, out);
+}
+
+template <class Writer>
+void OrderMachine::write_finished(const base::OrderId& id, const Finished& finished, Writer& out) {
+  out.u64(static_cast<uint64_t>(finished.accept_before_ms));
+  out.string(id.value);
+  out.u8(static_cast<uint8_t>(finished.state));
+  out.string(finished.reason);
+  out.u64(finished.index);
+}
+
+std::string OrderMachine::encode() const {
+  ByteWriter out;
+  write_head(out);
+  out.varint(orders_.size());
+  for (const auto& [id, order] : orders_) write_order(order, out);
+  out.varint(by_expiry_.size());
+  for (const auto& [accept_before_ms, id] : by_expiry_) write_finished(id, finished_.at(id), out);
+  if (format_ >= kNamesItsFormat) out.u64(state_hash());
+  return out.take();
+}
+
+absl::Status OrderMachine::check_format_of(std::string_view bytes) {
+  ByteReader in(bytes);
+  const uint32_t format = in.u8();
+  return check_format(format, format >= kNamesItsFormat ? in.string() : "");
+}
+
+std::optional<OrderMachine> OrderMachine::decode(std::string_view bytes) {
+  Reader reader(bytes);
+  const uint8_t first = reader.in().u8();
+  if (first != kFirstMachine && (first < kNamesItsFormat || first > kFormat)) return std::nullopt;
+  OrderMachine machine(first == kFirstMachine ? kFirstGroupFormat : first);
+  if (machine.format_ >= kNamesItsFormat) machine.format_version_ = reader.in().string();
+  machine.applied_index_ = reader.in().u64();
+  machine.time_ms_ = reader.i64();
+  machine.illegal_ = reader.in().u64();
+  machine.queue_ = DispatchQueue(reader.in().u64());
+  machine.configuration_ = reader.configuration();
+  for (uint64_t count = reader.in().varint(); reader.ok() && count > 0; --count) {
+    Order order = reader.order();
+    if (!reader.ok() || !machine.take_back(std::move(order))) return std::nullopt;
+  }
+  for (uint64_t count = reader.in().varint(); reader.ok() && count > 0; --count) {
+    const base::WallMs accept_before_ms = reader.i64();
+    base::OrderId id{reader.in().string()};
+    Finished finished{reader.state(), reader.in().string(), reader.in().u64(), accept_before_ms};
+    reader.expect(orders::terminal(finished.state));
+    if (!reader.ok() || !machine.take_back(std::move(id), std::move(finished))) return std::nullopt;
+  }
+  // What the one who wrote it had counted, change by change: its memory was whole.
+  if (machine.format_ >= kNamesItsFormat) reader.expect(reader.in().u64() == machine.state_hash());
+  if (!reader.ok() || !reader.in().finished()) return std::nullopt;
+  return machine;
+}
+
+// False for what encode() cannot have written.
+bool OrderMachine::take_back(Order order) {
+  if (!orders_.empty() && !(orders_.rbegin()->first < order.id)) return false;
+  if (order.accepted_index > order.index || order.index > applied_index_) return false;
+  if (order.state == State::kAccepted) {
+    if (queue_.holds(order.accepted_index)) return false;
+    queue_.push(order.id, order.key, order.accepted_index);
+  }
+  if (order.state == State::kExecuting) executing_.insert(executing_.end(), order.id);
+  const base::OrderId id = order.id;
+  changed_.push_back(&orders_.emplace_hint(orders_.end(), id, std::move(order))->second);
+  hash_changed();
+  return true;
+}
+
+bool OrderMachine::take_back(base::OrderId id, Finished finished) {
+  const std::pair<base::WallMs, base::OrderId> place(finished.accept_before_ms, id);
+  if (!by_expiry_.empty() && !(*by_expiry_.rbegin() < place)) return false;
+  const uint64_t hash = hash_of(id, finished);
+  if (orders_.count(id) != 0 || !finished_.emplace(std::move(id), std::move(finished)).second) {
+    return false;
+  }
+  sum_ += hash;
+  by_expiry_.insert(by_expiry_.end(), place);
+  return true;
+}
+
+uint64_t OrderMachine::hash_of(const base::OrderId& id, const Finished& finished) {
+  HashWriter out;
+  write_finished(id, finished, out);
+  return out.hash();
+}
+
+void OrderMachine::hash_changed() {
+  for (Order* const order : changed_) {
+    HashWriter out;
+    write_order(*order, out);
+    sum_ += out.hash() - order->hash;
+    order->hash = out.hash();
+  }
+  changed_.clear();
+}
+
+uint64_t OrderMachine::state_hash() const {
+  HashWriter out;
+  write_head(out);
+  out.u64(sum_);
+  return out.hash();
+}
+
+}  // namespace bookstore::order_executor

@@ -1,0 +1,235 @@
+#include "order_executor/storage/raft_storage.h"
+
+#include <algorithm>
+
+#include "absl/strings/str_cat.h"
+#include "base/check.h"
+#include "base/status.h"
+#include "raft/codec.h"
+
+namespace bookstore::order_executor {
+namespace {
+
+// Where a group begins: the founders' common snapshot.
+constexpr raft::EntryId kFoundation{1, 1};
+
+Snapshot file_of(const raft::Snapshot& snapshot) {
+  return {snapshot.at.index, snapshot.at.term, raft::encode(snapshot)};
+}
+
+std::optional<HardState> hard_state_of(const std::vector<raft::Message>& appends) {
+  std::optional<HardState> newest;
+  for (const raft::Message& append : appends) {
+    if (append.term != 0) newest = HardState{append.term, append.vote, append.commit};
+  }
+  return newest;
+}
+
+// Of which entry adds a peer nothing needs to be known: only that one may come.
+bool may_bring_peers(const GroupLog::Write& write) {
+  return std::any_of(write.appends.begin(), write.appends.end(), [](const raft::Message& append) {
+    return append.snapshot != nullptr ||
+           std::any_of(append.entries.begin(), append.entries.end(),
+                       [](const raft::Entry& entry) { return entry.is_conf_change(); });
+  });
+}
+
+}  // namespace
+
+absl::Status GroupLog::found(Disk& disk, const raft::ConfState& config, std::string_view state) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const std::vector<std::string> names, disk.list());
+  if (!names.empty()) {
+    return absl::FailedPreconditionError("the directory of the order log is not empty");
+  }
+  return SnapshotStore(disk).save(file_of({kFoundation, config, raft::Payload(state)}));
+}
+
+absl::StatusOr<std::unique_ptr<GroupLog>> GroupLog::open(Disk& disk, const Options& options,
+                                                         std::vector<std::string>& notes) {
+  std::unique_ptr<GroupLog> log(new GroupLog(disk, options));
+  BOOKSTORE_RETURN_IF_ERROR(log->recover(notes));
+  return log;
+}
+
+absl::Status GroupLog::recover(std::vector<std::string>& notes) {
+  BOOKSTORE_ASSIGN_OR_RETURN(promises_, Promises::open(disk_));
+  BOOKSTORE_RETURN_IF_ERROR(load_snapshot(notes));
+  pieces_ = partial_.load();
+  if (!pieces_.empty() && pieces_.front().at.index <= image_.last_index()) {
+    partial_.remove();
+    pieces_.clear();
+  }
+  if (promises_->kept().term == 0) {  // the first start in this directory
+    const raft::ConfState& config = image_.snapshot()->config;
+    const raft::ConfState lone{config.voters, {}, {}, {}, false};
+    BOOKSTORE_RETURN_IF_ERROR(keep_alone(config.voters.size() == 1 && config == lone));
+  }
+  return open_log(notes);
+}
+
+absl::Status GroupLog::load_snapshot(std::vector<std::string>& notes) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const SnapshotStore::Loaded loaded, snapshots_.load());
+  if (!loaded.newest && !loaded.damaged.empty() && alone()) {
+    return absl::DataLossError(
+        "no snapshot that can be read is beside the order log; restore the directory from a copy, "
+        "accepted orders are missing");
+  }
+  for (const std::string& name : loaded.damaged) {
+    notes.push_back(absl::StrCat("the snapshot ", name, " is damaged and set aside"));
+  }
+  BOOKSTORE_RETURN_IF_ERROR(snapshots_.set_aside(loaded.damaged));
+  if (!loaded.newest) return absl::OkStatus();
+  auto snapshot = raft::decode_snapshot(loaded.newest->state);
+  if (!snapshot || snapshot->at.index != loaded.newest->index) {
+    return absl::DataLossError(absl::StrCat("the snapshot ", snapshot_name(loaded.newest->index),
+                                            " is whole, but not one that this version can read"));
+  }
+  const bool installed = image_.install(std::make_shared<raft::Snapshot>(std::move(*snapshot)));
+  BOOKSTORE_CHECK(installed, "into an empty image");
+  return absl::OkStatus();
+}
+
+absl::Status GroupLog::keep_alone(bool alone) {
+  Promises::Kept kept = promises_->kept();
+  if (kept.alone == alone) return absl::OkStatus();
+  kept.alone = alone;
+  BOOKSTORE_RETURN_IF_ERROR(promises_->keep(kept));
+  return promises_->keep(kept);
+}
+
+absl::Status GroupLog::open_log(std::vector<std::string>& notes) {
+  Wal::Options options;
+  options.segment_size = options_.segment_size;
+  options.snapshot_index = image_.last_index();
+  options.snapshot_term = *image_.term(image_.last_index());
+  options.keep_reserve = true;
+  options.is_new = image_.last_index() == kFoundation.index && promises_->kept().term == 0;
+  const auto on_loss = [this](raft::Index after) -> absl::Status {
+    if (promises_->may_be_outdated()) {
+      return absl::DataLossError(
+          "the order log and one of the promises beside it are damaged: in which term this member "
+          "has voted is not known; remove it from the group and let it join again with an empty "
+          "directory");
+    }
+    Promises::Kept kept = promises_->kept();
+    // Not repaired of an earlier loss, it knows no more than it did then.
+    kept.lost_after = std::min(kept.lost_after.value_or(after), after);
+    return promises_->keep(kept);
+  };
+  if (!alone()) options.on_loss = on_loss;
+  const auto replay = [this](const LogEntry& record) {
+    raft::Entry entry{record.term, record.index, record.kind, raft::Payload(record.payload)};
+    image_.append({&entry, 1});
+  };
+  Wal::Recovered recovered;
+  BOOKSTORE_ASSIGN_OR_RETURN(wal_, Wal::open(disk_, options, replay, recovered));
+  notes.insert(notes.end(), recovered.notes.begin(), recovered.notes.end());
+  BOOKSTORE_RETURN_IF_ERROR(connect_to_snapshot(recovered));
+  return reconcile(recovered);
+}
+
+// In a log that has lost something, entries behind the snapshot need not be those that follow it:
+// what was lost may have replaced them. Only a commit index beyond it proves that they do.
+absl::Status GroupLog::connect_to_snapshot(const Wal::Recovered& recovered) {
+  const raft::EntryId snapshot = image_.snapshot()->at;
+  if (!promises_->kept().lost_after || recovered.hard_state.commit >= snapshot.index) {
+    return absl::OkStatus();
+  }
+  return wal_->append({std::nullopt, snapshot, {}});
+}
+
+// The log's word and the promises' are made one.
+absl::Status GroupLog::reconcile(const Wal::Recovered& recovered) {
+  if (image_.last_index() > wal_->last_index()) image_.truncate_to(wal_->last_index());
+  HardState state = recovered.hard_state;
+  Promises::Kept kept = promises_->kept();
+  if (kept.term > state.term || (kept.term == state.term && state.vote == raft::kNobody)) {
+    state.term = kept.term;
+    state.vote = kept.vote;
+  }
+  // A batch that was cut may have begun a term, and participants may have seen it as a fence. The
+  // promises know of it, unless they are new or the newer one is damaged.
+  if (alone() && recovered.doubtful_copies > 0 && promises_->may_be_outdated()) {
+    state.term += recovered.doubtful_copies;
+    state.vote = raft::kNobody;
+  }
+  // What is lost above may have been committed; its time comes again.
+  state.commit = std::clamp(state.commit, image_.first_index() - 1, image_.last_index());
+  lost_after_ = kept.lost_after;
+  image_.set_hard_state({state.term, state.vote, state.commit});
+  kept.term = state.term;
+  kept.vote = state.vote;
+  return kept == promises_->kept() ? absl::OkStatus() : promises_->keep(kept);
+}
+
+absl::Status GroupLog::keep_promises(const Write& write,
+                                     const std::optional<HardState>& hard_state) {
+  if (may_bring_peers(write)) BOOKSTORE_RETURN_IF_ERROR(keep_alone(false));
+  Promises::Kept kept = promises_->kept();
+  if (hard_state) {
+    kept.term = hard_state->term;
+    kept.vote = hard_state->vote;
+  }
+  if (write.repaired) kept.lost_after.reset();
+  return kept == promises_->kept() ? absl::OkStatus() : promises_->keep(kept);
+}
+
+absl::Status GroupLog::write(const Write& write) {
+  for (const SnapshotChunk& piece : write.pieces) partial_.add(piece);
+  Wal::Batch batch;
+  batch.hard_state = hard_state_of(write.appends);
+  // First, so that the log never knows of a promise that these do not.
+  BOOKSTORE_RETURN_IF_ERROR(keep_promises(write, batch.hard_state));
+  std::vector<Wal::EntryView> views;
+  for (const raft::Message& append : write.appends) {
+    for (const raft::Entry& entry : append.entries) {
+      views.push_back({entry.term, entry.index, entry.kind, entry.data.bytes()});
+    }
+  }
+  batch.entries = views;
+  if (!write.appends.empty() && write.appends.front().snapshot != nullptr) {
+    const raft::Snapshot& snapshot = *write.appends.front().snapshot;
+    // Durable before the log counts on it.
+    BOOKSTORE_RETURN_IF_ERROR(snapshots_.save(file_of(snapshot)));
+    partial_.remove();
+    batch.restart = snapshot.at;
+  }
+  if (batch.hard_state || batch.restart || !views.empty()) {
+    BOOKSTORE_RETURN_IF_ERROR(wal_->append(batch));
+  }
+  if (write.try_reserve) wal_->restore_reserve();
+  return write.prune_to == 0 ? absl::OkStatus() : prune(write.prune_to);
+}
+
+absl::Status GroupLog::prune(raft::Index to) {
+  const std::vector<std::string> segments = wal_->segments_up_to(to);
+  BOOKSTORE_RETURN_IF_ERROR(snapshots_.prune(segments));
+  wal_->forget(segments);
+  wal_->restore_reserve();
+  return absl::OkStatus();
+}
+
+void GroupLog::written(const Write& write) {
+  for (const raft::Message& append : write.appends) {
+    if (append.term != 0) image_.set_hard_state({append.term, append.vote, append.commit});
+    if (append.snapshot != nullptr) (void)image_.install(append.snapshot);
+    image_.append(append.entries);
+  }
+  if (write.repaired) lost_after_.reset();
+}
+
+absl::Status GroupLog::save(const raft::Snapshot& snapshot) {
+  return snapshots_.save(file_of(snapshot));
+}
+
+raft::Index GroupLog::saved(const raft::SnapshotPtr& snapshot) {
+  const raft::Index before = image_.snapshot()->at.index;
+  if (snapshot->at.index <= before) return 0;  // a leader's was newer
+  image_.keep(snapshot);
+  if (snapshot->at.index > options_.kept_entries) {
+    (void)image_.compact(snapshot->at.index - options_.kept_entries);
+  }
+  return before;
+}
+
+}  // namespace bookstore::order_executor

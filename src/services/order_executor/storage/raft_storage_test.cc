@@ -1,0 +1,258 @@
+// What a member of a group finds on its disk: after crashes all it has promised, after damage what
+// is left and the knowledge that something is missing.
+#include "order_executor/storage/raft_storage.h"
+
+#include <gtest/gtest.h>
+
+#include "tests/fakes/order_executor/simulated_disk.h"
+
+namespace bookstore::order_executor {
+namespace {
+
+const raft::ConfState kThree{{1, 2, 3}, {}, {}, {}, false};
+constexpr GroupLog::Options kSmall{.segment_size = 2'048, .kept_entries = 10};
+
+absl::StatusOr<std::unique_ptr<GroupLog>> open_log(Disk& disk,
+                                                   std::vector<std::string>* notes = nullptr) {
+  std::vector<std::string> unread;
+  return GroupLog::open(disk, kSmall, notes == nullptr ? unread : *notes);
+}
+
+void found(Disk& disk) {
+  ASSERT_TRUE(GroupLog::found(disk, kThree, "nothing yet").ok());
+}
+
+GroupLog::Write entries(raft::Index from, raft::Index to, raft::Term term, raft::Index commit = 0) {
+  raft::Message append{
+      .type = raft::MessageType::kStorageAppend, .term = term, .commit = commit, .vote = 2};
+  for (raft::Index index = from; index <= to; ++index) {
+    append.entries.push_back(
+        {term, index, raft::EntryKind::kNormal, raft::Payload("entry " + std::to_string(index))});
+  }
+  GroupLog::Write write;
+  write.appends.push_back(append);
+  return write;
+}
+
+void write(GroupLog& log, const GroupLog::Write& what) {
+  ASSERT_TRUE(log.write(what).ok());
+  log.written(what);
+}
+
+raft::Index last_index(const GroupLog& log) {
+  return log.storage().last_index();
+}
+
+TEST(GroupLog, AFounderBeginsWithTheFoundersSnapshotAndAnotherMemberWithNothing) {
+  SimulatedDisk disk(1);
+  found(disk);
+  const auto founder = open_log(disk);
+  ASSERT_TRUE(founder.ok()) << founder.status();
+  EXPECT_EQ(last_index(**founder), 1u);
+  EXPECT_EQ((*founder)->storage().start().config, kThree);
+  EXPECT_FALSE(GroupLog::found(disk, kThree, "").ok()) << "there is a member already";
+  SimulatedDisk empty(2);
+  const auto joiner = open_log(empty);
+  ASSERT_TRUE(joiner.ok());
+  EXPECT_EQ(last_index(**joiner), 0u);
+}
+
+TEST(GroupLog, EntriesThatReplaceOthersAreThereAfterAPowerLoss) {
+  SimulatedDisk disk(3);
+  found(disk);
+  {
+    auto log = open_log(disk);
+    write(**log, entries(2, 9, 2));
+    write(**log, entries(5, 6, 3));
+  }
+  disk.power_loss();
+  const auto log = open_log(disk);
+  ASSERT_TRUE(log.ok()) << log.status();
+  EXPECT_EQ(last_index(**log), 6u);
+  EXPECT_EQ((*log)->storage().term(4), 2u);
+  EXPECT_EQ((*log)->storage().term(5), 3u);
+  EXPECT_EQ((*log)->storage().start().hard_state, (raft::HardState{3, 2, 1}));
+  EXPECT_FALSE((*log)->lost_after().has_value());
+}
+
+TEST(GroupLog, ASnapshotFromALeaderReplacesTheLog) {
+  SimulatedDisk disk(4);
+  found(disk);
+  {
+    auto log = open_log(disk);
+    write(**log, entries(2, 9, 2));
+    GroupLog::Write install;
+    install.appends.push_back({.type = raft::MessageType::kStorageAppend,
+                               .term = 5,
+                               .vote = 1,
+                               .snapshot = std::make_shared<raft::Snapshot>(
+                                   raft::Snapshot{{4, 50}, kThree, raft::Payload("state")})});
+    write(**log, install);
+    write(**log, entries(51, 52, 5));
+  }
+  disk.power_loss();
+  const auto log = open_log(disk);
+  ASSERT_TRUE(log.ok()) << log.status();
+  EXPECT_EQ((*log)->newest_snapshot()->at, (raft::EntryId{4, 50}));
+  EXPECT_EQ((*log)->newest_snapshot()->data.bytes(), "state");
+  EXPECT_EQ((*log)->storage().first_index(), 51u);
+  EXPECT_EQ(last_index(**log), 52u);
+}
+
+// Every byte of the log in turn: the member starts, keeps what is whole, and knows the rest
+// missing; its term never falls.
+TEST(GroupLog, DamageAnywhereIsKnownAndTheTermIsKept) {
+  uint64_t lost = 0;
+  for (size_t at = 0; at < 1'100; at += 3) {
+    SimulatedDisk disk(5);
+    found(disk);
+    {
+      auto log = open_log(disk);
+      for (raft::Index index = 2; index <= 9; ++index) {
+        write(**log, entries(index, index, index, index - 1));
+      }
+    }
+    disk.power_loss();
+    if (at >= disk.contents(segment_name(1)).find_last_not_of('\0')) break;
+    disk.flip(segment_name(1), at);
+    std::vector<std::string> notes;
+    const auto log = open_log(disk, &notes);
+    ASSERT_TRUE(log.ok()) << "byte " << at << ": " << log.status();
+    EXPECT_EQ((*log)->storage().start().hard_state.term, 9u) << "byte " << at;
+    if (last_index(**log) == 9) continue;  // behind the last batch
+    ++lost;
+    // The last batch that can be read said that the entry before its own is committed.
+    EXPECT_EQ((*log)->lost_after(), std::max<raft::Index>(last_index(**log) - 1, 1));
+    EXPECT_FALSE(notes.empty());
+    // A second start must know it too, although the log looks whole now.
+    const auto again = open_log(disk);
+    ASSERT_TRUE(again.ok());
+    EXPECT_EQ((*again)->lost_after(), (*log)->lost_after());
+  }
+  EXPECT_GT(lost, 100u);
+}
+
+TEST(GroupLog, ALossIsForgottenWhenTheEntriesAreBack) {
+  SimulatedDisk disk(6);
+  found(disk);
+  {
+    auto log = open_log(disk);
+    for (raft::Index index = 2; index <= 6; ++index) write(**log, entries(index, index, 2));
+  }
+  disk.power_loss();
+  disk.flip(segment_name(1), kSegmentHeaderSize + 20);
+  {
+    auto log = open_log(disk);
+    ASSERT_TRUE((*log)->lost_after().has_value());
+    write(**log, entries(2, 20, 3));
+    EXPECT_TRUE((*open_log(disk))->lost_after().has_value()) << "a long log is no proof";
+  }
+  {
+    auto log = open_log(disk);
+    GroupLog::Write repaired;
+    repaired.repaired = true;
+    write(**log, repaired);
+    EXPECT_FALSE((*log)->lost_after().has_value());
+  }
+  EXPECT_FALSE((*open_log(disk))->lost_after().has_value());
+}
+
+// Entries 5 to 9 of term 2 were replaced by a leader of term 3, and that batch is damaged: the log
+// looks as long as ever, but only what it knew to be committed is certain.
+TEST(GroupLog, EntriesThatTheDamageMayHaveReplacedAreNotTakenForGood) {
+  SimulatedDisk disk(10);
+  found(disk);
+  size_t end = 0;
+  {
+    auto log = open_log(disk);
+    write(**log, entries(2, 9, 2, 4));
+    end = disk.contents(segment_name(1)).find_last_not_of('\0') + 1;
+    write(**log, entries(5, 6, 3, 4));
+  }
+  disk.power_loss();
+  disk.flip(segment_name(1), end + kBatchHeaderSize + 20);
+  const auto log = open_log(disk);
+  ASSERT_TRUE(log.ok()) << log.status();
+  EXPECT_EQ(last_index(**log), 9u);
+  EXPECT_EQ((*log)->lost_after(), 4u);
+}
+
+// The same, and a snapshot of entry 6 of term 3 stands beside the log: entry 7 of term 2 never
+// followed it.
+TEST(GroupLog, EntriesThatMayNotFollowTheSnapshotAreCutAfterDamage) {
+  SimulatedDisk disk(11);
+  found(disk);
+  size_t end = 0;
+  {
+    auto log = open_log(disk);
+    write(**log, entries(2, 9, 2, 4));
+    end = disk.contents(segment_name(1)).find_last_not_of('\0') + 1;
+    write(**log, entries(5, 6, 3, 4));
+    ASSERT_TRUE((*log)->save({{3, 6}, kThree, raft::Payload("state")}).ok());
+  }
+  disk.power_loss();
+  disk.flip(segment_name(1), end + kBatchHeaderSize + 20);
+  for (int start = 0; start < 2; ++start) {
+    const auto log = open_log(disk);
+    ASSERT_TRUE(log.ok()) << log.status();
+    EXPECT_EQ((*log)->lost_after(), 6u);
+    EXPECT_EQ(last_index(**log), 6u);
+    EXPECT_EQ((*log)->storage().term(6), 3u);
+  }
+}
+
+TEST(GroupLog, LogAndPromiseDamagedTogetherIsACleanRefusal) {
+  SimulatedDisk disk(7);
+  found(disk);
+  {
+    auto log = open_log(disk);
+    for (raft::Index index = 2; index <= 6; ++index) write(**log, entries(index, index, 2));
+  }
+  disk.power_loss();
+  disk.flip(segment_name(1), kSegmentHeaderSize + 20);
+  disk.flip("promise-0.bin", 20);
+  const auto log = open_log(disk);
+  EXPECT_EQ(log.status().code(), absl::StatusCode::kDataLoss);
+  EXPECT_NE(log.status().ToString().find("join again"), std::string::npos) << log.status();
+}
+
+TEST(GroupLog, OneDamagedPromiseIsMadeGoodFromTheOtherAndTheLog) {
+  for (const char* name : {"promise-0.bin", "promise-1.bin"}) {
+    SimulatedDisk disk(8);
+    found(disk);
+    {
+      auto log = open_log(disk);
+      write(**log, entries(2, 2, 7));
+    }
+    disk.power_loss();
+    disk.flip(name, 30);
+    const auto log = open_log(disk);
+    ASSERT_TRUE(log.ok()) << log.status();
+    EXPECT_EQ((*log)->storage().start().hard_state.term, 7u);
+  }
+}
+
+// The reserve lets a member vote and step down, and says that it should take nothing new.
+TEST(GroupLog, AFullDiskLeavesTheReserve) {
+  SimulatedDisk disk(9);
+  found(disk);
+  auto log = open_log(disk);
+  disk.set_no_space(true);
+  raft::Index index = 2;
+  while (!(*log)->wal().on_reserve()) {
+    write(**log, entries(index, index, 2));
+    ++index;
+    ASSERT_LT(index, 200u);
+  }
+  write(**log, entries(index, index, 3));
+  disk.set_no_space(false);
+  GroupLog::Write retry;
+  retry.try_reserve = true;
+  write(**log, retry);
+  EXPECT_FALSE((*log)->wal().on_reserve());
+  disk.power_loss();
+  EXPECT_EQ(last_index(**open_log(disk)), index);
+}
+
+}  // namespace
+}  // namespace bookstore::order_executor

@@ -1,0 +1,259 @@
+// How a log is read at the start; the rules are in wal.h, what is done about damage in
+// wal_repair.cc.
+#include "order_executor/storage/wal_recovery.h"
+
+#include <algorithm>
+
+#include "absl/strings/str_cat.h"
+#include "base/bytes.h"
+#include "base/check.h"
+#include "base/status.h"
+
+namespace bookstore::order_executor {
+namespace {
+
+bool ends_with(std::string_view name, std::string_view end) {
+  return name.size() >= end.size() && name.substr(name.size() - end.size()) == end;
+}
+
+raft::EntryKind kind_of(RecordType type) {
+  if (type == RecordType::kConfChange) return raft::EntryKind::kConfChange;
+  return type == RecordType::kConfChangeV2 ? raft::EntryKind::kConfChangeV2
+                                           : raft::EntryKind::kNormal;
+}
+
+}  // namespace
+
+absl::Status WalRecovery::run() {
+  BOOKSTORE_ASSIGN_OR_RETURN(const std::vector<uint64_t> numbers, segments());
+  if (numbers.empty()) {
+    if (snapshot_index() > 0 && !may_be_behind_snapshot()) return short_of_snapshot();
+    wal_.last_index_ = wal_.synced_index_ = snapshot_index();
+    wal_.last_term_ = wal_.options_.snapshot_term;
+    BOOKSTORE_RETURN_IF_ERROR(wal_.roll());
+  } else {
+    BOOKSTORE_RETURN_IF_ERROR(read_segments(numbers));
+    BOOKSTORE_RETURN_IF_ERROR(make_tail_durable());
+    wal_.synced_index_ = wal_.last_index_;
+    BOOKSTORE_RETURN_IF_ERROR(meet_snapshot());
+  }
+  wal_.restore_reserve();
+  recovered_.hard_state = wal_.hard_state_;
+  recovered_.last_index = wal_.last_index_;
+  recovered_.last_term = wal_.last_term_;
+  return absl::OkStatus();
+}
+
+absl::StatusOr<std::vector<uint64_t>> WalRecovery::segments() {
+  BOOKSTORE_ASSIGN_OR_RETURN(const std::vector<std::string> names, disk_.list());
+  std::vector<uint64_t> numbers;
+  for (const std::string& name : names) {
+    if (const auto number = segment_number(name)) {
+      numbers.push_back(*number);
+    } else if (name.find(kWalCopyInfix) != std::string::npos) {
+      ++recovered_.doubtful_copies;
+    } else if (ends_with(name, ".tmp") || name == Wal::kReserveName) {
+      // A roll that a crash stopped before its rename: nothing was ever written behind it. And a
+      // reserve may not be whole.
+      BOOKSTORE_RETURN_IF_ERROR(disk_.remove(name));
+    }
+  }
+  std::sort(numbers.begin(), numbers.end());
+  return numbers;
+}
+
+absl::Status WalRecovery::read_segments(const std::vector<uint64_t>& numbers) {
+  for (size_t i = 0; i < numbers.size(); ++i) {
+    std::optional<WalBreak> damage;
+    if (numbers[i] != numbers[0] + i) {
+      if (alone()) {
+        return absl::DataLossError(
+            absl::StrCat("the order log has lost its segment ", segment_name(numbers[0] + i),
+                         "; restore the directory from a copy, accepted orders are missing"));
+      }
+      damage = WalBreak{numbers[i - 1], wal_.offset_};
+    } else {
+      // The disk reads the next one while this one is replayed.
+      if (i + 1 < numbers.size()) disk_.will_read(segment_name(numbers[i + 1]));
+      BOOKSTORE_ASSIGN_OR_RETURN(damage, read_segment(numbers[i], i == 0, i + 1 == numbers.size()));
+    }
+    if (!damage) continue;
+    if (alone()) return hole(*damage);
+    return set_damage_aside(*damage, numbers);
+  }
+  return absl::OkStatus();
+}
+
+absl::Status WalRecovery::open_segment(uint64_t number) {
+  name_ = segment_name(number);
+  last_batch_ = {};
+  BOOKSTORE_ASSIGN_OR_RETURN(wal_.file_, disk_.open(name_));
+  BOOKSTORE_ASSIGN_OR_RETURN(const uint64_t size, wal_.file_->size());
+  BOOKSTORE_ASSIGN_OR_RETURN(bytes_, wal_.file_->read(0, size));
+  return absl::OkStatus();
+}
+
+// The first segment that is there says where the log begins.
+bool WalRecovery::begin(const SegmentHeader& header) {
+  if (header.last_index > snapshot_index()) return false;
+  wal_.chain_ = header.chain;
+  wal_.last_index_ = header.last_index;
+  wal_.last_term_ = header.last_term;
+  return true;
+}
+
+absl::StatusOr<std::optional<WalBreak>> WalRecovery::read_segment(uint64_t number, bool first,
+                                                                  bool last) {
+  const uint64_t before = wal_.segment_;
+  const uint64_t before_end = wal_.offset_;
+  BOOKSTORE_RETURN_IF_ERROR(open_segment(number));
+  const auto header = decode_segment_header(bytes_);
+  // The header was durable before the segment got its name, so this is damage.
+  const bool readable = header && header->number == number;
+  if (first) {
+    if (readable && !begin(*header)) {
+      if (alone()) return no_beginning(header->last_index);
+      return WalBreak{number, 0};
+    }
+    if (!readable) return WalBreak{number, 0};
+  } else if (!readable || header->chain != wal_.chain_ || header->last_index != wal_.last_index_) {
+    if (!alone() || !readable) return WalBreak{alone() ? number : before, alone() ? 0 : before_end};
+    return absl::DataLossError(
+        absl::StrCat("the order log ends at entry ", wal_.last_index_, " before segment ", name_,
+                     ", which begins after entry ", header->last_index,
+                     "; restore the directory from a copy, accepted orders are missing"));
+  }
+  wal_.segment_ = number;
+  wal_.segments_[number] = header->last_index;
+  size_t position = kSegmentHeaderSize;
+  while (const size_t batch_size = read_batch(position)) {
+    last_batch_ = {position, batch_size};
+    position += batch_size;
+  }
+  wal_.offset_ = position;
+  if (all_zeros(rest(position))) return std::nullopt;
+  if (!last || written_later(position)) return WalBreak{number, position};
+  if (!never_acknowledged(position) && !alone()) return WalBreak{number, position};
+  BOOKSTORE_RETURN_IF_ERROR(cut(position));
+  return std::nullopt;
+}
+
+std::string_view WalRecovery::rest(size_t position) const {
+  return std::string_view(bytes_).substr(std::min(position, bytes_.size()));
+}
+
+// The size of the whole and valid batch at `position`, whose entries are then replayed; or 0.
+size_t WalRecovery::read_batch(size_t position) {
+  const std::string_view bytes = rest(position);
+  const auto header = read_batch_header(bytes);
+  if (!header || header->header.chain != wal_.chain_) return 0;
+  const uint64_t body_size = header->header.body_size;
+  if (body_size > bytes.size() || bytes.size() - body_size < kBatchHeaderSize + kTrailerSize) {
+    return 0;
+  }
+  std::vector<Record> records;
+  const auto chain = read_batch_body(bytes.substr(header->size, body_size), header->sum, records);
+  if (!chain) return 0;
+  const auto trailer = read_record(bytes.substr(header->size + body_size), *chain);
+  if (!trailer || trailer->record.type != RecordType::kTrailer) return 0;
+  if (!take(records)) return 0;
+  wal_.chain_ = trailer->sum;
+  return header->size + body_size + trailer->size;
+}
+
+std::optional<uint64_t> read_batch_body(std::string_view body, uint64_t chain,
+                                        std::vector<Record>& records) {
+  while (!body.empty()) {
+    const auto read = read_record(body, chain);
+    if (!read) return std::nullopt;
+    records.push_back(read->record);
+    chain = read->sum;
+    body.remove_prefix(read->size);
+  }
+  return chain;
+}
+
+// False for records that append() cannot have written.
+bool WalRecovery::take(const std::vector<Record>& records) {
+  uint64_t last = wal_.last_index_;
+  for (const Record& record : records) {
+    if (record.type == RecordType::kRestart) {
+      // Its snapshot cannot be read any more, and what follows needs it.
+      if (record.index > snapshot_index()) return false;
+      last = record.index;
+    }
+    if (!is_entry(record.type)) continue;
+    if (record.index == 0 || record.index > last + 1) return false;
+    last = record.index;
+  }
+  for (const Record& record : records) {
+    if (record.type == RecordType::kHardState) {
+      base::ByteReader in(record.payload);
+      wal_.hard_state_ = {in.u64(), in.u64(), in.u64()};
+    } else if (is_entry(record.type)) {
+      if (record.index > snapshot_index()) {
+        replay_({record.term, record.index, std::string(record.payload), kind_of(record.type)});
+      }
+    } else if (record.type != RecordType::kRestart) {
+      continue;
+    }
+    if (record.type == RecordType::kHardState) continue;
+    wal_.last_index_ = record.index;
+    wal_.last_term_ = record.term;
+  }
+  return true;
+}
+
+// A batch that proves itself behind `position` was begun only after everything before it had
+// been synced.
+bool WalRecovery::written_later(size_t position) const {
+  for (size_t at = position + 1; at + kBatchHeaderSize <= bytes_.size(); ++at) {
+    if (read_batch_header(rest(at))) return true;
+  }
+  return false;
+}
+
+// True when the batch at `position` was certainly not finished: its trailer has not arrived, or
+// zeros stand where it had other bytes.
+bool WalRecovery::never_acknowledged(size_t position) const {
+  const std::string_view bytes = rest(position);
+  if (bytes.size() < kBatchHeaderSize) return true;
+  const auto header = read_batch_header(bytes);
+  // A header that lies in two units may have lost one; it never has only zeros in either.
+  if (!header) return zero_units(position, bytes.substr(0, kBatchHeaderSize)) > 0;
+  if (header->header.chain != wal_.chain_) return false;
+  const uint64_t trailer = header->size + header->header.body_size;
+  if (bytes.size() < kTrailerSize || trailer > bytes.size() - kTrailerSize) return true;
+  return all_zeros(bytes.substr(trailer, kTrailerSize)) ||
+         zero_units(position, bytes.substr(0, trailer + kTrailerSize)) > header->header.zero_units;
+}
+
+// After a failed sync the page cache may hold bytes that the disk never got, marked clean. What
+// is replayed will be acted on, so the last batch is written once more and synced: it reaches
+// the disk now, or the start fails. Earlier batches were synced before the last one began.
+absl::Status WalRecovery::make_tail_durable() {
+  if (last_batch_.size == 0 || last_batch_.offset + last_batch_.size != wal_.offset_) {
+    return wal_.file_->sync();
+  }
+  BOOKSTORE_RETURN_IF_ERROR(wal_.file_->write(
+      last_batch_.offset, std::string_view(bytes_).substr(last_batch_.offset, last_batch_.size)));
+  return wal_.file_->sync();
+}
+
+// What a snapshot of our own holds was synced in the log before. A member may also have died
+// between storing the snapshot of another and restarting its log behind it; then the start does so.
+absl::Status WalRecovery::meet_snapshot() {
+  if (wal_.last_index_ >= snapshot_index()) return absl::OkStatus();
+  if (!may_be_behind_snapshot()) return short_of_snapshot();
+  return wal_.append(
+      {std::nullopt, raft::EntryId{wal_.options_.snapshot_term, snapshot_index()}, {}});
+}
+
+absl::StatusOr<std::unique_ptr<Wal>> Wal::open(Disk& disk, Options options, const Replay& replay,
+                                               Recovered& recovered) {
+  std::unique_ptr<Wal> wal(new Wal(disk, std::move(options)));
+  BOOKSTORE_RETURN_IF_ERROR(WalRecovery(disk, *wal, replay, recovered).run());
+  return wal;
+}
+
+}  // namespace bookstore::order_executor

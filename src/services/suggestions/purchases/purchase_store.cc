@@ -1,0 +1,355 @@
+#include "suggestions/purchases/purchase_store.h"
+
+#include <algorithm>
+#include <unordered_map>
+
+#include "base/status.h"
+#include "suggestions/ranking/demand.h"
+#include "suggestions/vectors/store.h"
+
+namespace bookstore::suggestions {
+namespace {
+
+using postgres::Statement;
+
+// --- Counting ------------------------------------------------------------------------------------
+
+constexpr Statement kCursor{"SELECT transaction, order_id FROM suggestions.purchase_cursor"};
+
+// Only below the oldest running transaction is the order final: no row can appear there any more.
+constexpr Statement kNext{
+    "SELECT order_id, completed_transaction, coalesce(customer_id, '') AS customer_id, "
+    " encode(customer_key, 'hex') AS customer_key, book_ids, "
+    " extract(epoch FROM ordered_at)::float8 / 604800 AS week, "
+    " completed_transaction < pg_snapshot_xmin(pg_current_snapshot())::text::bigint AS settled "
+    "FROM orders.published_purchases WHERE (completed_transaction, order_id) > ($1, $2) "
+    "ORDER BY completed_transaction, order_id LIMIT $3"};
+
+constexpr Statement kAdvance{
+    "UPDATE suggestions.purchase_cursor SET transaction = $3, order_id = $4 "
+    "WHERE transaction = $1 AND order_id = $2"};
+
+constexpr Statement kNames{
+    "SELECT name, buyer FROM suggestions.buyer_name WHERE name = ANY($1::text[])"};
+constexpr Statement kAddNames{
+    "INSERT INTO suggestions.buyer_name (name, buyer) "
+    "SELECT name, buyer FROM unnest($1::text[], $2::text[]) AS n(name, buyer) "
+    "ON CONFLICT (name) DO NOTHING"};
+
+constexpr Statement kShelves{
+    "SELECT DISTINCT buyer, book_id FROM suggestions.purchase WHERE buyer = ANY($1::text[])"};
+constexpr Statement kAddPurchases{
+    "INSERT INTO suggestions.purchase (buyer, book_id, customer_id, order_id) "
+    "SELECT buyer, book_id, customer_id, order_id "
+    "FROM unnest($1::text[], $2::text[], $3::text[], $4::text[]) "
+    " AS p(buyer, book_id, customer_id, order_id) "
+    "ON CONFLICT (buyer, book_id, customer_id) DO NOTHING"};
+
+constexpr Statement kAddBuyers{
+    "INSERT INTO suggestions.book_buyers AS b (book_id, buyers, demand) "
+    "SELECT book_id, buyers, demand "
+    "FROM unnest($1::text[], $2::bigint[], $3::float8[]) AS grown(book_id, buyers, demand) "
+    // As both_demands().
+    "ON CONFLICT (book_id) DO UPDATE SET buyers = b.buyers + excluded.buyers, "
+    " demand = greatest(b.demand, excluded.demand) "
+    "  + ln(1 + exp(-abs(b.demand - excluded.demand)))"};
+
+// $4 shrinkage, $5 damping, $6 buyers a pair must have.
+constexpr Statement kAddPairs{
+    "WITH grown AS (INSERT INTO suggestions.pair_buyers AS p (book_id, other_id, buyers) "
+    " SELECT book_id, other_id, buyers "
+    " FROM unnest($1::text[], $2::text[], $3::bigint[]) AS pair(book_id, other_id, buyers) "
+    " ON CONFLICT (book_id, other_id) DO UPDATE SET buyers = p.buyers + excluded.buyers "
+    " RETURNING book_id, other_id, buyers), "
+    "sides AS (SELECT book_id, other_id AS neighbour_id, buyers FROM grown WHERE buyers >= $6 "
+    " UNION ALL SELECT other_id, book_id, buyers FROM grown WHERE buyers >= $6) "
+    "INSERT INTO suggestions.neighbour (book_id, neighbour_id, buyers, score) "
+    "SELECT side.book_id, side.neighbour_id, side.buyers, "
+    " suggestions.co_purchase_score(side.buyers, book.buyers, neighbour.buyers, $4, $5) "
+    "FROM sides side JOIN suggestions.book_buyers book ON book.book_id = side.book_id "
+    "JOIN suggestions.book_buyers neighbour ON neighbour.book_id = side.neighbour_id "
+    "ON CONFLICT (book_id, neighbour_id) DO UPDATE SET buyers = excluded.buyers, "
+    " score = excluded.score RETURNING book_id"};
+
+// By the scores of now, not by the stored ones: a pair that was last counted when its book had few
+// buyers would stay ahead of better ones for as long as nobody buys it again. $3 shrinkage,
+// $4 damping. A pair that is dropped here comes back when it is counted again.
+constexpr Statement kTrim{
+    "WITH full_books AS (SELECT book_id FROM suggestions.neighbour "
+    " WHERE book_id = ANY($1::text[]) GROUP BY book_id HAVING count(*) > $2), "
+    "placed AS (SELECT n.book_id, n.neighbour_id, row_number() OVER (PARTITION BY n.book_id "
+    "  ORDER BY suggestions.co_purchase_score(n.buyers, book.buyers, neighbour.buyers, $3, $4) "
+    "   DESC, n.neighbour_id) AS place "
+    " FROM suggestions.neighbour n JOIN full_books USING (book_id) "
+    " JOIN suggestions.book_buyers book ON book.book_id = n.book_id "
+    " JOIN suggestions.book_buyers neighbour ON neighbour.book_id = n.neighbour_id) "
+    "DELETE FROM suggestions.neighbour n USING placed p "
+    "WHERE p.place > $2 AND n.book_id = p.book_id AND n.neighbour_id = p.neighbour_id"};
+
+constexpr Statement kRefreshScores{
+    "WITH now AS (SELECT n.book_id, n.neighbour_id, "
+    "  suggestions.co_purchase_score(n.buyers, book.buyers, neighbour.buyers, $1, $2) AS score "
+    " FROM suggestions.neighbour n "
+    " JOIN suggestions.book_buyers book ON book.book_id = n.book_id "
+    " JOIN suggestions.book_buyers neighbour ON neighbour.book_id = n.neighbour_id) "
+    "UPDATE suggestions.neighbour n SET score = now.score FROM now "
+    "WHERE n.book_id = now.book_id AND n.neighbour_id = now.neighbour_id "
+    " AND abs(n.score - now.score) > 0.01 * now.score"};
+
+// --- Questions -----------------------------------------------------------------------------------
+
+constexpr Statement kBoughtBy{
+    "SELECT p.book_id FROM suggestions.buyer_name n "
+    "JOIN suggestions.purchase p ON p.buyer = n.buyer AND p.customer_id = n.name "
+    "WHERE n.name = $1 ORDER BY p.order_id DESC, p.book_id LIMIT $2"};
+
+constexpr Statement kBoughtWith{
+    "SELECT anchor.book_id AS anchor_id, n.buyers, n.score, b.book_id, b.title, b.authors, "
+    " b.subjects, s.free "
+    "FROM unnest($1::text[]) AS anchor(book_id) CROSS JOIN LATERAL ("
+    " SELECT neighbour_id, buyers, score FROM suggestions.neighbour "
+    " WHERE book_id = anchor.book_id ORDER BY score DESC, neighbour_id LIMIT $3) n "
+    "JOIN catalogue.published_books b ON b.book_id = n.neighbour_id "
+    "JOIN inventory.published_stock s ON s.book_id = n.neighbour_id "
+    "WHERE s.free > 0 AND n.neighbour_id <> ALL($2::text[]) ORDER BY b.book_id, anchor.book_id"};
+
+// $3 buyers that are enough to speak of. The demand is as buyers_now(), $6 is kFadingWeeks.
+constexpr Statement kByAuthors{
+    "SELECT b.book_id, b.title, b.authors, b.subjects, b.free, b.buyers, b.demand "
+    "FROM (SELECT DISTINCT unnest(authors) AS name FROM catalogue.published_books "
+    "  WHERE book_id = ANY($1::text[]) ORDER BY name LIMIT $5) author "
+    "CROSS JOIN LATERAL ("
+    " SELECT c.book_id, c.title, c.authors, c.subjects, s.free, coalesce(p.buyers, 0) AS buyers, "
+    "  coalesce(exp(p.demand - extract(epoch FROM now())::float8 / 604800 / $6), 0) AS demand "
+    " FROM catalogue.published_books c "
+    " JOIN inventory.published_stock s ON s.book_id = c.book_id "
+    " LEFT JOIN suggestions.book_buyers p ON p.book_id = c.book_id AND p.buyers >= $3 "
+    " WHERE c.authors @> ARRAY[author.name] AND s.free > 0 AND c.book_id <> ALL($2::text[]) "
+    " ORDER BY demand DESC, c.book_id LIMIT $4) b"};
+
+constexpr Statement kSelling{
+    "SELECT b.book_id, b.title, b.authors, b.subjects, s.free, p.buyers, "
+    " exp(p.demand - extract(epoch FROM now())::float8 / 604800 / $4) AS demand "
+    "FROM suggestions.book_buyers p JOIN catalogue.published_books b USING (book_id) "
+    "JOIN inventory.published_stock s USING (book_id) "
+    "WHERE p.buyers >= $2 AND s.free > 0 AND p.book_id <> ALL($1::text[]) "
+    "ORDER BY p.demand DESC LIMIT $3"};
+
+constexpr Statement kPopular{
+    "SELECT b.book_id, b.title, b.authors, b.subjects, p.buyers "
+    "FROM suggestions.book_buyers p JOIN catalogue.published_books b USING (book_id) "
+    "JOIN inventory.published_stock s USING (book_id) "
+    "WHERE p.buyers >= $1 AND s.free > 0 AND b.book_id <> ALL($2::text[]) "
+    "ORDER BY p.buyers DESC, b.book_id LIMIT $3"};
+
+constexpr Statement kSellable{
+    "SELECT book_id FROM inventory.published_stock "
+    "WHERE book_id = ANY($1::text[]) AND free > 0"};
+
+// A book of two authors who are both asked about comes twice; merge() makes one of it.
+std::vector<Candidate> read_selling(const postgres::Result& rows) {
+  std::vector<Candidate> candidates;
+  for (const postgres::Row& row : rows) {
+    candidates.push_back(
+        {read_book(row), row.int64("free"), {}, {}, row.int64("buyers"), row.real("demand")});
+  }
+  return candidates;
+}
+
+}  // namespace
+
+absl::StatusOr<PurchaseStore::Next> PurchaseStore::read_next(size_t limit,
+                                                             base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto cursor, pool_.query(kCursor, {}, deadline));
+  Next next;
+  next.from_transaction = next.to_transaction = cursor[0].int64("transaction");
+  next.from_order = next.to_order = cursor[0].text("order_id");
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const auto rows,
+      pool_.query(kNext, {next.from_transaction, next.from_order, limit}, deadline));
+  for (const postgres::Row& row : rows) {
+    if (!row.boolean("settled")) {
+      next.held_back = true;
+      break;
+    }
+    next.purchases.push_back({row.text("order_id"), row.text("customer_id"),
+                              row.text("customer_key"), row.texts("book_ids"), row.real("week")});
+    next.to_transaction = row.int64("completed_transaction");
+    next.to_order = row.text("order_id");
+  }
+  return next;
+}
+
+absl::StatusOr<PurchaseStore::Progress> PurchaseStore::count_next(size_t limit,
+                                                                  base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const Next next, read_next(limit, deadline));
+  if (!next.purchases.empty()) {
+    BOOKSTORE_RETURN_IF_ERROR(postgres::in_transaction(
+        pool_, deadline,
+        [&](postgres::Transaction& transaction) { return write(transaction, next); },
+        // A crash of the server sets the cursor back with the counts.
+        {.durability = postgres::Durability::kRelaxed}));
+  }
+  return Progress{next.purchases.size(), next.purchases.size() == limit, next.held_back};
+}
+
+absl::Status PurchaseStore::write(postgres::Transaction& transaction, const Next& next) {
+  // First, so that of two who read the same orders the second one waits here and then finds it
+  // moved.
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto advanced,
+                             transaction.query(kAdvance, {next.from_transaction, next.from_order,
+                                                          next.to_transaction, next.to_order}));
+  if (advanced.affected() == 0) return absl::CancelledError("somebody else counted these orders");
+
+  std::vector<std::string> asked;
+  for (const Purchase& purchase : next.purchases) {
+    for (const std::string* name : {&purchase.customer_id, &purchase.customer_key}) {
+      if (!name->empty()) asked.push_back(*name);
+    }
+  }
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto known, transaction.query(kNames, {asked}));
+  BuyerNames names;
+  for (const postgres::Row& row : known) names[row.text("name")] = row.text("buyer");
+
+  std::vector<std::string> buyers, book_buyers, books, customers, orders;
+  for (const Purchase& purchase : next.purchases) {
+    buyers.push_back(buyer_of(purchase, names));
+    for (const std::string& book : purchase.book_ids) {
+      book_buyers.push_back(buyers.back());
+      books.push_back(book);
+      customers.push_back(purchase.customer_id);
+      orders.push_back(purchase.order_id);
+    }
+  }
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto shelved, transaction.query(kShelves, {buyers}));
+  Shelves shelves;
+  for (const postgres::Row& row : shelved) shelves[row.text("buyer")].insert(row.text("book_id"));
+  const Growth growth = count(next.purchases, names, shelves, rule_);
+
+  std::vector<std::string> new_names, their_buyers;
+  for (const auto& [name, buyer] : names) {
+    new_names.push_back(name);
+    their_buyers.push_back(buyer);
+  }
+  BOOKSTORE_RETURN_IF_ERROR(transaction.query(kAddNames, {new_names, their_buyers}).status());
+  BOOKSTORE_RETURN_IF_ERROR(
+      transaction.query(kAddPurchases, {book_buyers, books, customers, orders}).status());
+  return write_growth(transaction, growth);
+}
+
+absl::Status PurchaseStore::write_growth(postgres::Transaction& transaction, const Growth& growth) {
+  if (growth.buyers.empty()) return absl::OkStatus();
+  std::vector<std::string> books;
+  std::vector<int64_t> buyers;
+  std::vector<double> demands;
+  for (const auto& [book, more] : growth.buyers) {
+    books.push_back(book);
+    buyers.push_back(more);
+    demands.push_back(growth.demand.at(book));
+  }
+  BOOKSTORE_RETURN_IF_ERROR(transaction.query(kAddBuyers, {books, buyers, demands}).status());
+  if (growth.pairs.empty()) return absl::OkStatus();
+  std::vector<std::string> firsts, seconds;
+  std::vector<int64_t> pairs;
+  for (const auto& [pair, more] : growth.pairs) {
+    firsts.push_back(pair.first);
+    seconds.push_back(pair.second);
+    pairs.push_back(more);
+  }
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto shown,
+                             transaction.query(kAddPairs, {firsts, seconds, pairs, rule_.shrinkage,
+                                                           rule_.damping, rule_.buyers_min}));
+  std::set<std::string> touched;
+  for (const postgres::Row& row : shown) touched.insert(row.text("book_id"));
+  if (touched.empty()) return absl::OkStatus();
+  return transaction
+      .query(kTrim, {std::vector<std::string>(touched.begin(), touched.end()), rule_.neighbours_max,
+                     rule_.shrinkage, rule_.damping})
+      .status();
+}
+
+absl::StatusOr<int64_t> PurchaseStore::refresh_scores(base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const auto rows, pool_.query(kRefreshScores, {rule_.shrinkage, rule_.damping}, deadline));
+  return rows.affected();
+}
+
+absl::StatusOr<std::vector<std::string>> PurchaseStore::bought_by(const std::string& customer_id,
+                                                                  base::Deadline deadline) {
+  std::vector<std::string> books;
+  if (customer_id.empty()) return books;
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
+                             pool_.query(kBoughtBy, {customer_id, kOwnedMax}, deadline));
+  for (const postgres::Row& row : rows) books.push_back(row.text("book_id"));
+  return books;
+}
+
+PurchaseStore::Found PurchaseStore::add_questions(postgres::Batch& batch,
+                                                  const Question& question) const {
+  const auto& [anchors, excluded, selling] = question;
+  Found places;
+  places.bought_with = batch.add(kBoughtWith, {anchors, excluded, kCandidatesMax});
+  places.by_authors = batch.add(
+      kByAuthors, {anchors, excluded, rule_.buyers_min, kByAuthorMax, kAuthorsMax, kFadingWeeks});
+  if (selling) {
+    places.selling = batch.add(kSelling, {excluded, rule_.buyers_min, kSellingMax, kFadingWeeks});
+  }
+  return places;
+}
+
+std::vector<Candidate> PurchaseStore::read_found(const std::vector<postgres::Result>& results,
+                                                 Found places) {
+  std::vector<Candidate> bought_with;
+  for (const postgres::Row& row : results[places.bought_with]) {
+    if (bought_with.empty() || bought_with.back().book.id != row.raw("book_id")) {
+      bought_with.push_back({read_book(row), row.int64("free"), {}, {}});
+    }
+    bought_with.back().bought_with.push_back(
+        {row.text("anchor_id"), row.int64("buyers"), row.real("score")});
+  }
+  auto found = merge(std::move(bought_with), read_selling(results[places.by_authors]));
+  if (!places.selling) return found;
+  return merge(std::move(found), read_selling(results[*places.selling]));
+}
+
+absl::StatusOr<std::vector<Suggestion>> PurchaseStore::popular(
+    const std::vector<std::string>& excluded, size_t limit, base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
+                             pool_.query(kPopular, {rule_.buyers_min, excluded, limit}, deadline));
+  std::vector<Suggestion> suggestions;
+  for (const postgres::Row& row : rows) {
+    const int64_t buyers = row.int64("buyers");
+    const auto most = static_cast<double>(rows[0].int64("buyers"));
+    suggestions.push_back(
+        {read_book(row), static_cast<double>(buyers) / most, popularity_reason(buyers)});
+  }
+  return suggestions;
+}
+
+absl::StatusOr<std::set<std::string>> PurchaseStore::sellable(
+    const std::vector<std::string>& book_ids, base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool_.query(kSellable, {book_ids}, deadline));
+  std::set<std::string> sellable;
+  for (const postgres::Row& row : rows) sellable.insert(row.text("book_id"));
+  return sellable;
+}
+
+std::vector<Candidate> merge(std::vector<Candidate> some, std::vector<Candidate> others) {
+  std::unordered_map<std::string, size_t> places;
+  for (size_t i = 0; i < some.size(); ++i) places.emplace(some[i].book.id, i);
+  for (Candidate& other : others) {
+    const auto [place, is_new] = places.emplace(other.book.id, some.size());
+    if (is_new) {
+      some.push_back(std::move(other));
+      continue;
+    }
+    Candidate& same = some[place->second];
+    if (same.similarities.empty()) same.similarities = std::move(other.similarities);
+    if (same.bought_with.empty()) same.bought_with = std::move(other.bought_with);
+    same.buyers = std::max(same.buyers, other.buyers);
+    same.demand = std::max(same.demand, other.demand);
+  }
+  return some;
+}
+
+}  // namespace bookstore::suggestions

@@ -1,0 +1,444 @@
+// Completed orders in, counts and suggestions out, over a real database.
+#include "suggestions/purchases/purchase_store.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <chrono>
+#include <optional>
+#include <thread>
+
+#include "base/random.h"
+#include "catalogue/import/import.h"
+#include "suggestions/purchases/purchase_follower.h"
+#include "suggestions/ranking/demand.h"
+#include "suggestions/recommender.h"
+#include "suggestions/vectors/book_text.h"
+#include "tests/fakes/suggestions/test_catalogue.h"
+#include "tests/fakes/suggestions/test_orders.h"
+
+namespace bookstore::suggestions {
+namespace {
+
+using postgres::TestDatabase;
+using testing::ElementsAre;
+using testing::IsEmpty;
+
+class Purchases : public testing::Test {
+ protected:
+  void SetUp() override {
+    if (!TestDatabase::available()) GTEST_SKIP() << TestDatabase::kSkipReason;
+    catalogue_.emplace(TestDatabase::shared());
+    orders_.emplace(TestDatabase::shared());
+    vectors_.emplace(TestDatabase::shared().pool(), "model.1");
+    purchases_.emplace(TestDatabase::shared().pool());
+    recommender_.emplace(TestDatabase::shared().pool(), *vectors_);
+  }
+
+  static base::Deadline deadline() { return TestDatabase::shared().deadline(); }
+  static postgres::Result sql(const char* text, std::vector<postgres::Param> params = {}) {
+    auto rows = TestDatabase::shared().pool().query({text}, std::move(params), deadline());
+    EXPECT_TRUE(rows.ok()) << rows.status() << " in " << text;
+    return rows.ok() ? std::move(*rows) : postgres::Result();
+  }
+  void put(const Book& book, int64_t stock = 5) {
+    catalogue_->put(book, stock);
+    books_[book.id] = book;
+  }
+  void index(const std::string& id, std::vector<float> vector) {
+    const auto pending = vectors_->pending("", 100, deadline());
+    ASSERT_TRUE(pending.ok()) << pending.status();
+    for (const auto& next : *pending) {
+      if (next.book.id != id) continue;
+      const Store::Embedded row{id, next.book_revision, text_hash(book_text(next.book)),
+                                std::move(vector)};
+      ASSERT_TRUE(vectors_->save({&row, 1}, deadline()).ok());
+      return;
+    }
+  }
+  void count_all(size_t batch = 256) {
+    while (true) {
+      const auto progress = purchases_->count_next(batch, deadline());
+      ASSERT_TRUE(progress.ok()) << progress.status();
+      // Another test's transaction on the same server may keep an order back for a moment.
+      if (!progress->more && !progress->held_back) return;
+      std::this_thread::yield();
+    }
+  }
+  std::vector<Suggestion> ask(const Recommender::Question& question) {
+    auto found = recommender_->suggest(question, deadline());
+    EXPECT_TRUE(found.ok()) << found.status();
+    return found.ok() ? *std::move(found) : std::vector<Suggestion>();
+  }
+  static std::vector<std::string> reasons(const std::vector<Suggestion>& suggestions) {
+    std::vector<std::string> all;
+    for (const auto& one : suggestions) all.push_back(one.book.id + ": " + sentence(one.reason));
+    return all;
+  }
+  static std::string email(int n) { return "shopper" + std::to_string(n) + "@example.org"; }
+
+  std::map<std::string, Book> books_;
+  std::optional<TestCatalogue> catalogue_;
+  std::optional<TestOrders> orders_;
+  std::optional<Store> vectors_;
+  std::optional<PurchaseStore> purchases_;
+  std::optional<Recommender> recommender_;
+};
+
+TEST_F(Purchases, WhatFiveCustomersBoughtTogetherIsSuggestedWithTheirNumber) {
+  put({"dune", "Dune", {"Frank Herbert"}, {"sand"}, ""});
+  put({"emma", "Emma", {"Jane Austen"}, {"romance"}, ""});
+  index("dune", TestCatalogue::direction(0));
+  for (int n = 1; n <= 4; ++n) {
+    orders_->complete(TestOrders::customer(n), email(n), {"dune", "emma"});
+  }
+  count_all();
+  EXPECT_THAT(ask({.books = {"dune"}, .limit = 3}), IsEmpty()) << "four are too few to be shown";
+  // The fifth buys them one by one.
+  orders_->complete(TestOrders::customer(5), email(5), {"emma"});
+  orders_->complete(TestOrders::customer(5), email(5), {"dune"});
+  count_all();
+  EXPECT_THAT(reasons(ask({.books = {"dune"}, .limit = 3})),
+              ElementsAre("emma: often bought with Dune (5 customers)"));
+  catalogue_->set_stock("emma", 0);
+  EXPECT_THAT(ask({.books = {"dune"}, .limit = 3}), IsEmpty());
+}
+
+TEST_F(Purchases, TheAuthorsOfACartAreAskedForTheirOtherBooks) {
+  put({"dune", "Dune", {"Frank Herbert"}, {}, ""});
+  put({"santaroga", "The Santaroga Barrier", {"Frank Herbert", "Somebody"}, {}, ""});
+  put({"whipping", "Whipping Star", {"Frank Herbert"}, {}, ""});
+  put({"emma", "Emma", {"Jane Austen"}, {}, ""});
+  put({"gone", "Gone", {"Frank Herbert"}, {}, ""}, /*stock=*/0);
+  for (int n = 1; n <= 5; ++n) orders_->complete(TestOrders::customer(n), email(n), {"whipping"});
+  count_all();
+  EXPECT_THAT(reasons(ask({.books = {"dune"}, .limit = 10})),
+              ElementsAre("whipping: by Frank Herbert, like Dune",
+                          "santaroga: by Frank Herbert, like Dune"));
+}
+
+TEST_F(Purchases, WhatSellsNowComesBeforeWhatSoldLongAgo) {
+  for (const char* id : {"old", "new", "rare", "mine"})
+    put({id, id, {"by " + std::string(id)}, {}, ""});
+  index("mine", TestCatalogue::direction(0));
+  for (int n = 1; n <= 9; ++n) orders_->complete(TestOrders::customer(n), email(n), {"old"});
+  sql("UPDATE orders.orders SET created_at = now() - interval '1 year'");
+  for (int n = 1; n <= 5; ++n) orders_->complete(TestOrders::customer(n), email(n), {"new"});
+  for (int n = 1; n <= 4; ++n) orders_->complete(TestOrders::customer(n), email(n), {"rare"});
+  orders_->complete(TestOrders::customer(20), email(20), {"mine"});
+  count_all(2);
+  EXPECT_THAT(
+      reasons(ask({.customer_id = TestOrders::customer(20), .by_history = true, .limit = 5})),
+      ElementsAre("new: bought by 5 customers", "old: bought by 9 customers"));
+  // As the same function here says.
+  const auto rows =
+      sql("SELECT demand, extract(epoch FROM now())::float8 / 604800 AS week "
+          "FROM suggestions.book_buyers WHERE book_id = 'new'");
+  EXPECT_NEAR(buyers_now(rows[0].real("demand"), rows[0].real("week")), 5, 0.01);
+  EXPECT_THAT(ask({.books = {"mine"}, .limit = 5}), IsEmpty()) << "a page is not for bestsellers";
+}
+
+TEST_F(Purchases, ACustomerWhoseBooksHaveLeftTheShopIsShownWhatSells) {
+  put({"dune", "Dune", {"Frank Herbert"}, {}, ""});
+  put({"gone", "Gone", {"Somebody"}, {}, ""});
+  orders_->complete(TestOrders::customer(20), email(20), {"gone"});
+  count_all();
+  ASSERT_TRUE(
+      catalogue::remove_book("gone", TestDatabase::shared().pool(), deadline()).value_or(false));
+  const Recommender::Question his{
+      .customer_id = TestOrders::customer(20), .by_history = true, .limit = 5};
+  EXPECT_THAT(ask(his), IsEmpty());
+  for (int n = 1; n <= 5; ++n) orders_->complete(TestOrders::customer(n), email(n), {"dune"});
+  count_all();
+  EXPECT_THAT(reasons(ask(his)), ElementsAre("dune: bought by 5 customers"));
+}
+
+TEST_F(Purchases, OneShopperMovesNoPairHoweverOften) {
+  put({"dune", "Dune", {"Frank Herbert"}, {}, ""});
+  put({"emma", "Emma", {"Jane Austen"}, {}, ""});
+  for (int n = 1; n <= 10; ++n) {
+    orders_->complete(TestOrders::customer(1), email(n), {"dune", "emma"});
+    orders_->complete(TestOrders::customer(n), email(1), {"dune", "emma"});
+    orders_->complete("", email(1), {"dune", "emma"});
+  }
+  count_all();
+  EXPECT_EQ(sql("SELECT buyers FROM suggestions.pair_buyers")[0].int64("buyers"), 1);
+  EXPECT_EQ(sql("SELECT FROM suggestions.neighbour").rows(), 0u);
+}
+
+TEST_F(Purchases, HistoryIsWhatCameWithTheTokenAndNeverTheAddressAlone) {
+  put({"dune", "Dune", {"Frank Herbert"}, {"sand"}, ""});
+  put({"emma", "Emma", {"Jane Austen"}, {"romance"}, ""});
+  index("dune", TestCatalogue::direction(0));
+  for (int n = 1; n <= 6; ++n) {
+    orders_->complete(TestOrders::customer(n), email(n), {"dune", "emma"});
+  }
+  // The same address, no token: an id of its own.
+  orders_->complete(TestOrders::customer(7), "seven@example.org", {"dune"});
+  orders_->complete(TestOrders::customer(8), "seven@example.org", {"emma"});
+  count_all();
+  EXPECT_THAT(
+      reasons(ask({.customer_id = TestOrders::customer(7), .by_history = true, .limit = 3})),
+      ElementsAre("emma: because you bought Dune: 7 customers bought both"));
+  EXPECT_THAT(ask({.customer_id = TestOrders::customer(1), .by_history = true, .limit = 3}),
+              IsEmpty())
+      << "who has both is shown neither";
+  EXPECT_THAT(
+      reasons(ask({.customer_id = TestOrders::customer(99), .by_history = true, .limit = 3})),
+      ElementsAre("dune: bought by 7 customers", "emma: bought by 7 customers"));
+}
+
+TEST_F(Purchases, AreCountedOnceAlsoWhenTheCursorIsSetBackOrTwoCountAtOnce) {
+  put({"dune", "Dune", {"Frank Herbert"}, {}, ""});
+  put({"emma", "Emma", {"Jane Austen"}, {}, ""});
+  for (int n = 1; n <= 20; ++n) {
+    orders_->complete(TestOrders::customer(n), email(n), {"dune", "emma"});
+  }
+  std::vector<std::thread> counters;
+  for (int i = 0; i < 4; ++i) {
+    counters.emplace_back([&] {
+      PurchaseStore store(TestDatabase::shared().pool());
+      for (int round = 0; round < 30; ++round) {
+        const auto progress = store.count_next(3, deadline());
+        EXPECT_TRUE(progress.ok() || absl::IsCancelled(progress.status())) << progress.status();
+      }
+    });
+  }
+  for (std::thread& counter : counters) counter.join();
+  count_all();
+  sql("UPDATE suggestions.purchase_cursor SET transaction = -1, order_id = ''");
+  count_all();
+  EXPECT_EQ(sql("SELECT buyers FROM suggestions.pair_buyers")[0].int64("buyers"), 20);
+}
+
+TEST_F(Purchases, AnOrderThatCommitsLateIsNotPassedOver) {
+  put({"dune", "Dune", {"Frank Herbert"}, {}, ""});
+  auto early = TestDatabase::shared().pool().acquire(deadline());
+  ASSERT_TRUE(early.ok());
+  ASSERT_TRUE((*early)->run("BEGIN; SELECT pg_current_xact_id()", deadline()).ok());
+  orders_->complete(TestOrders::customer(1), email(1), {"dune"});
+  const auto progress = purchases_->count_next(10, deadline());
+  ASSERT_TRUE(progress.ok()) << progress.status();
+  EXPECT_EQ(progress->orders, 0u) << "one before it may still be completed";
+  EXPECT_TRUE(progress->held_back);
+  ASSERT_TRUE((*early)->run("COMMIT", deadline()).ok());
+  count_all();
+  EXPECT_EQ(sql("SELECT buyers FROM suggestions.book_buyers")[0].int64("buyers"), 1);
+}
+
+TEST_F(Purchases, TheScoreInTheDatabaseIsTheOneHere) {
+  base::SeededRandom random(1);
+  for (int i = 0; i < 200; ++i) {
+    const auto pair = static_cast<int64_t>(1 + random.below(50));
+    const auto book = pair + static_cast<int64_t>(random.below(1'000));
+    const auto neighbour = pair + static_cast<int64_t>(random.below(1'000));
+    const CoPurchaseRule rule{.shrinkage = static_cast<double>(random.below(20)),
+                              .damping = static_cast<double>(random.below(10)) / 10};
+    const auto rows = sql("SELECT suggestions.co_purchase_score($1, $2, $3, $4, $5) AS score",
+                          {pair, book, neighbour, rule.shrinkage, rule.damping});
+    EXPECT_NEAR(rows[0].real("score"), co_purchase_score(pair, book, neighbour, rule), 1e-12);
+  }
+}
+
+// However the orders fall into batches: here each is one of its own.
+TEST_F(Purchases, ABookKeepsItsBestNeighbours) {
+  put({"dune", "Dune", {"Frank Herbert"}, {}, ""});
+  const CoPurchaseRule rule{.buyers_min = 1, .neighbours_max = 3};
+  PurchaseStore store(TestDatabase::shared().pool(), rule);
+  int shopper = 0;
+  for (int book = 1; book <= 6; ++book) {
+    for (int i = 0; i < book; ++i) {
+      ++shopper;
+      orders_->complete(TestOrders::customer(shopper), email(shopper),
+                        {"dune", "b" + std::to_string(book)});
+    }
+  }
+  for (auto progress = store.count_next(1, deadline());;
+       progress = store.count_next(1, deadline())) {
+    ASSERT_TRUE(progress.ok()) << progress.status();
+    if (!progress->more && !progress->held_back) break;
+  }
+  std::vector<std::string> kept;
+  for (const auto& row :
+       sql("SELECT neighbour_id FROM suggestions.neighbour WHERE book_id = 'dune' "
+           "ORDER BY neighbour_id")) {
+    kept.push_back(row.text("neighbour_id"));
+  }
+  EXPECT_THAT(kept, ElementsAre("b4", "b5", "b6"));
+}
+
+TEST_F(Purchases, TheFollowerHearsOfAnOrderThatIsCompleted) {
+  put({"dune", "Dune", {"Frank Herbert"}, {}, ""});
+  telemetry::Registry metrics;
+  const base::SystemClock clock;
+  PurchaseFollower follower({.conninfo = TestDatabase::shared().conninfo(), .gather_ms = 1},
+                            TestDatabase::shared().pool(), clock, metrics);
+  follower.start();
+  const base::Deadline within = base::Deadline::after(clock, 20'000);
+  while (!follower.behind().empty() && !within.passed(clock)) std::this_thread::yield();
+  ASSERT_EQ(follower.behind(), "");
+  // From here on only the event can tell it: its own next look is a minute away.
+  orders_->complete(TestOrders::customer(1), email(1), {"dune"});
+  while (sql("SELECT FROM suggestions.book_buyers").empty() && !within.passed(clock)) {
+    std::this_thread::sleep_for(std::chrono::milliseconds(5));
+  }
+  EXPECT_EQ(sql("SELECT FROM suggestions.book_buyers").rows(), 1u);
+}
+
+// --- Every reason is true ------------------------------------------------------------------------
+
+// The orders of a random history and what a suspicious reader can find out from them alone.
+struct History {
+  struct Order {
+    std::string id, customer_id, email;
+    std::vector<std::string> books;
+  };
+  std::vector<Order> orders;
+
+  // Who is who: an order belongs to the buyer of an earlier one with its customer id, else with its
+  // address, else to a new one.
+  std::map<std::string, std::set<std::string>> shelves() const {
+    std::map<std::string, std::string> known;
+    std::map<std::string, std::set<std::string>> shelves;
+    for (const Order& order : orders) {
+      const auto by_id = known.find(order.customer_id);
+      const auto by_email = known.find(order.email);
+      const std::string buyer = by_id != known.end()      ? by_id->second
+                                : by_email != known.end() ? by_email->second
+                                                          : order.id;
+      known.emplace(order.customer_id, buyer);
+      known.emplace(order.email, buyer);
+      shelves[buyer].insert(order.books.begin(), order.books.end());
+    }
+    return shelves;
+  }
+  int64_t buyers_of(const std::string& a, const std::string& b) const {
+    int64_t buyers = 0;
+    for (const auto& [buyer, shelf] : shelves()) buyers += shelf.contains(a) && shelf.contains(b);
+    return buyers;
+  }
+  bool bought(const std::string& customer_id, const std::string& book) const {
+    for (const Order& order : orders) {
+      if (order.customer_id != customer_id) continue;
+      for (const std::string& own : order.books) {
+        if (own == book) return true;
+      }
+    }
+    return false;
+  }
+};
+
+bool has(const std::vector<std::string>& list, const std::string& item) {
+  return std::find(list.begin(), list.end(), item) != list.end();
+}
+
+TEST_F(Purchases, EveryReasonOfEverySuggestionIsTrueOfTheOrdersAndTheCatalogue) {
+  size_t together = 0, because = 0, similar = 0, popular = 0, by_author = 0, next_volume = 0;
+  for (uint64_t seed = 1; seed <= 12; ++seed) {
+    SCOPED_TRACE("seed " + std::to_string(seed));
+    base::SeededRandom random(seed);
+    const auto number = [&](uint64_t bound) { return static_cast<int>(random.below(bound)); };
+    catalogue_->clear();
+    orders_->clear();
+    books_.clear();
+    std::vector<std::string> ids;
+    std::set<std::string> sold_out;
+    for (int i = 0; i < 14; ++i) {
+      Book book{"b" + std::to_string(i),
+                "Title " + std::to_string(i),
+                {"author" + std::to_string(number(9))},
+                {},
+                ""};
+      for (int s = number(3); s > 0; --s) book.subjects.push_back("s" + std::to_string(number(6)));
+      const bool gone = number(7) == 0;
+      put(book, gone ? 0 : 3);
+      if (gone) sold_out.insert(book.id);
+      if (number(5) > 0) {
+        index(book.id, TestCatalogue::direction(static_cast<size_t>(number(4)),
+                                                static_cast<float>(number(10)) / 10));
+      }
+      ids.push_back(book.id);
+    }
+    History history;
+    for (int i = 0; i < 45; ++i) {
+      History::Order order{"", TestOrders::customer(number(18)), email(number(18)), {}};
+      for (int b = 1 + number(3); b > 0; --b) {
+        // The first books are in most orders, so that pairs reach their five buyers.
+        const std::string& book = ids[static_cast<size_t>(number(2) == 0 ? number(4) : number(14))];
+        if (!has(order.books, book)) order.books.push_back(book);
+      }
+      order.id = orders_->complete(order.customer_id, order.email, order.books);
+      history.orders.push_back(order);
+      if (number(5) == 0) count_all(static_cast<size_t>(1 + number(4)));
+    }
+    count_all();
+
+    for (int q = 0; q < 12; ++q) {
+      Recommender::Question question{.limit = static_cast<size_t>(1 + number(8))};
+      for (int b = number(3); b > 0; --b)
+        question.books.push_back(ids[static_cast<size_t>(number(14))]);
+      if (number(3) > 0) question.customer_id = TestOrders::customer(number(18));
+      question.by_history = number(2) == 0;
+      const auto found = recommender_->suggest(question, deadline());
+      if (!found.ok()) {
+        EXPECT_TRUE(absl::IsUnavailable(found.status())) << found.status();
+        continue;
+      }
+      std::set<std::string> seen;
+      for (const Suggestion& one : *found) {
+        SCOPED_TRACE(one.book.id + " " + sentence(one.reason));
+        const Reason& reason = one.reason;
+        EXPECT_TRUE(seen.insert(one.book.id).second);
+        EXPECT_EQ(one.book, books_[one.book.id]);
+        EXPECT_FALSE(sold_out.contains(one.book.id));
+        EXPECT_FALSE(has(question.books, one.book.id)) << "in the cart";
+        EXPECT_FALSE(history.bought(question.customer_id, one.book.id)) << "owned";
+        EXPECT_TRUE(one.score >= 0 && one.score <= 1) << one.score;
+        if (reason.kind == Reason::Kind::kPopular) {
+          EXPECT_EQ(reason.buyers, history.buyers_of(one.book.id, one.book.id));
+          EXPECT_GE(reason.buyers, 5);
+          ++popular;
+          continue;
+        }
+        EXPECT_EQ(reason.title, books_[reason.book_id].title);
+        if (reason.buyers > 0) {
+          EXPECT_EQ(reason.buyers, history.buyers_of(one.book.id, reason.book_id));
+          EXPECT_GE(reason.buyers, 5);
+        }
+        for (const std::string& subject : reason.subjects) {
+          EXPECT_TRUE(has(one.book.subjects, subject)) << subject;
+          EXPECT_TRUE(has(books_[reason.book_id].subjects, subject)) << subject;
+        }
+        if (!reason.author.empty()) {
+          EXPECT_TRUE(has(one.book.authors, reason.author));
+          EXPECT_TRUE(has(books_[reason.book_id].authors, reason.author));
+          ++by_author;
+        }
+        if (reason.next_volume) {
+          // All titles here are "Title N".
+          EXPECT_EQ(std::stoi(one.book.title.substr(6)), std::stoi(reason.title.substr(6)) + 1);
+          ++next_volume;
+        }
+        if (reason.kind == Reason::Kind::kBecauseYouBought) {
+          EXPECT_TRUE(question.by_history);
+          EXPECT_TRUE(history.bought(question.customer_id, reason.book_id));
+          ++because;
+        } else {
+          EXPECT_TRUE(has(question.books, reason.book_id));
+          EXPECT_EQ(reason.kind == Reason::Kind::kBoughtTogether, reason.buyers > 0);
+          ++(reason.buyers > 0 ? together : similar);
+        }
+      }
+    }
+  }
+  // The histories are such that every kind was put to the question.
+  EXPECT_GT(together, 10u);
+  EXPECT_GT(because, 10u);
+  EXPECT_GT(similar, 10u);
+  EXPECT_GT(popular, 5u);
+  EXPECT_GT(by_author, 10u);
+  EXPECT_GT(next_volume, 5u);
+}
+
+}  // namespace
+}  // namespace bookstore::suggestions

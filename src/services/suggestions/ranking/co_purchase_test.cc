@@ -1,0 +1,146 @@
+#include "suggestions/ranking/co_purchase.h"
+
+#include <gtest/gtest.h>
+#include <rapidcheck/gtest.h>
+
+#include <algorithm>
+#include <cmath>
+
+#include "suggestions/ranking/demand.h"
+
+namespace bookstore::suggestions {
+namespace {
+
+// Few names and books, so that shoppers and pairs meet often.
+Purchase any_purchase(int number) {
+  const auto one_of = [](const char* kind, int bound) {
+    return kind + std::to_string(*rc::gen::inRange(0, bound));
+  };
+  Purchase purchase{"order" + std::to_string(number), one_of("customer", 5), one_of("key", 5), {}};
+  if (*rc::gen::inRange(0, 4) == 0) purchase.customer_id.clear();
+  for (int i = *rc::gen::inRange(1, 4); i > 0; --i) {
+    const std::string book = one_of("b", 6);
+    const auto& books = purchase.book_ids;
+    if (std::find(books.begin(), books.end(), book) == books.end()) {
+      purchase.book_ids.push_back(book);
+    }
+  }
+  return purchase;
+}
+
+TEST(Demand, IsTheNumberOfBuyersWhoCountForLessAsTimeGoesBy) {
+  const double now = 3'000, week_before = 2'999, long_ago = now - 10 * kFadingWeeks;
+  EXPECT_NEAR(buyers_now(demand_of(now), now), 1, 1e-9);
+  EXPECT_NEAR(buyers_now(demand_of(now - kFadingWeeks), now), std::exp(-1), 1e-9);
+  const double two = both_demands(demand_of(now), demand_of(week_before));
+  EXPECT_NEAR(buyers_now(two, now), 1 + std::exp(-1 / kFadingWeeks), 1e-9);
+  EXPECT_EQ(two, both_demands(demand_of(week_before), demand_of(now)));
+  // Nobody who came long ago outweighs who comes now, and the order never changes with time.
+  EXPECT_LT(both_demands(demand_of(long_ago), demand_of(long_ago)), demand_of(now));
+}
+
+std::vector<Purchase> any_purchases() {
+  std::vector<Purchase> purchases;
+  const int orders = *rc::gen::inRange(0, 25);
+  for (int i = 0; i < orders; ++i) purchases.push_back(any_purchase(i));
+  return purchases;
+}
+
+// What the shelves say after all: who has both.
+std::map<Pair, int64_t> pairs_of(const Shelves& shelves) {
+  std::map<Pair, int64_t> pairs;
+  for (const auto& [buyer, shelf] : shelves) {
+    for (auto a = shelf.begin(); a != shelf.end(); ++a) {
+      for (auto b = std::next(a); b != shelf.end(); ++b) ++pairs[{*a, *b}];
+    }
+  }
+  return pairs;
+}
+
+RC_GTEST_PROP(CoPurchase, CountsDifferentBuyersInWhateverBatchesTheOrdersCome, ()) {
+  const auto purchases = any_purchases();
+  BuyerNames names;
+  Shelves shelves;
+  std::map<Pair, int64_t> pairs;
+  std::map<std::string, int64_t> buyers;
+  for (size_t at = 0; at < purchases.size();) {
+    const auto batch = *rc::gen::inRange<size_t>(1, 5);
+    const size_t end = std::min(purchases.size(), at + batch);
+    const Growth growth = count({purchases.begin() + static_cast<ptrdiff_t>(at),
+                                 purchases.begin() + static_cast<ptrdiff_t>(end)},
+                                names, shelves, {});
+    for (const auto& [pair, more] : growth.pairs) pairs[pair] += more;
+    for (const auto& [book, more] : growth.buyers) buyers[book] += more;
+    at = end;
+  }
+  RC_ASSERT(pairs == pairs_of(shelves));
+  for (const auto& [book, number] : buyers) {
+    const auto has = [&](const auto& shelf) { return shelf.second.contains(book); };
+    RC_ASSERT(number == std::count_if(shelves.begin(), shelves.end(), has));
+  }
+}
+
+RC_GTEST_PROP(CoPurchase, OrdersThatWereCountedAddNothing, ()) {
+  const auto purchases = any_purchases();
+  BuyerNames names;
+  Shelves shelves;
+  count(purchases, names, shelves, {});
+  const Growth again = count(purchases, names, shelves, {});
+  RC_ASSERT(again.buyers.empty());
+  RC_ASSERT(again.pairs.empty());
+}
+
+RC_GTEST_PROP(CoPurchase, NobodyCountsMoreOftenThanTheyHaveNames, ()) {
+  const auto purchases = any_purchases();
+  BuyerNames names;
+  Shelves shelves;
+  count(purchases, names, shelves, {});
+  std::set<std::string> customers, keys;
+  size_t without_id = 0;
+  for (const Purchase& purchase : purchases) {
+    keys.insert(purchase.customer_key);
+    if (purchase.customer_id.empty()) {
+      ++without_id;
+    } else {
+      customers.insert(purchase.customer_id);
+    }
+  }
+  RC_ASSERT(shelves.size() <= keys.size());
+  if (without_id == 0) RC_ASSERT(shelves.size() <= customers.size());
+}
+
+TEST(CoPurchase, OneShopperIsOneBuyerWithoutTheTokenAndWithAnotherAddress) {
+  BuyerNames names;
+  EXPECT_EQ(buyer_of({"o1", "token", "mail", {}}, names), "o1");
+  EXPECT_EQ(buyer_of({"o2", "", "mail", {}}, names), "o1");
+  EXPECT_EQ(buyer_of({"o3", "new token", "mail", {}}, names), "o1");
+  EXPECT_EQ(buyer_of({"o4", "token", "new mail", {}}, names), "o1");
+  EXPECT_EQ(buyer_of({"o5", "", "new mail", {}}, names), "o1");
+  EXPECT_EQ(buyer_of({"o6", "stranger", "other mail", {}}, names), "o6");
+}
+
+TEST(CoPurchase, ALibraryMovesNoPairAfterItsFirstBooks) {
+  CoPurchaseRule rule;
+  rule.books_paired_max = 2;
+  BuyerNames names;
+  Shelves shelves;
+  const Growth growth = count({{"o", "c", "k", {"a", "b", "c", "d"}}}, names, shelves, rule);
+  EXPECT_EQ(growth.pairs, (std::map<Pair, int64_t>{{{"a", "b"}, 1}}));
+  EXPECT_EQ(growth.buyers.size(), 4u);
+}
+
+TEST(CoPurchase, TheScoreIsTheCosineShrunkAndDamped) {
+  CoPurchaseRule plain;
+  plain.shrinkage = 0;
+  plain.damping = 0;
+  EXPECT_DOUBLE_EQ(co_purchase_score(6, 9, 16, plain), 0.5);
+  CoPurchaseRule shrunk = plain;
+  shrunk.shrinkage = 6;
+  EXPECT_DOUBLE_EQ(co_purchase_score(6, 9, 16, shrunk), 0.25);
+  CoPurchaseRule damped = plain;
+  damped.damping = 0.5;
+  EXPECT_DOUBLE_EQ(co_purchase_score(6, 9, 16, damped), 0.125);
+}
+
+}  // namespace
+}  // namespace bookstore::suggestions

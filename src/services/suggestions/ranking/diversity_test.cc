@@ -1,0 +1,105 @@
+#include "suggestions/ranking/diversity.h"
+
+#include <gtest/gtest.h>
+#include <rapidcheck/gtest.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "suggestions/ranking/series.h"
+
+namespace bookstore::suggestions {
+namespace {
+
+TEST(Series, AreReadFromTheEndOfATitle) {
+  EXPECT_EQ(series_of("Caliban's War (The Expanse, #2)"), "the expanse");
+  EXPECT_EQ(series_of("Leviathan Wakes (The Expanse Book 1)"), "the expanse");
+  EXPECT_EQ(series_of("Berserk, Vol. 3"), "berserk");
+  EXPECT_EQ(series_of("Mort: Part II"), "mort");
+  EXPECT_EQ(series_of("Henry IV"), "henry");
+  for (const char* title : {"Dune", "1984", "Catch-22", "The Hours", "I", "Slaughterhouse-Five",
+                            "War and Peace (abridged)"}) {
+    EXPECT_EQ(series_of(title), "") << title;
+  }
+}
+
+TEST(Series, AVolumeIsTheNextOneOnlyOfItsOwnSeriesAndAuthor) {
+  const auto next = [](const std::string& title, const std::string& other,
+                       const std::string& author = "A") {
+    return is_next_volume({"1", title, {"A"}, {}, ""}, {"2", other, {author}, {}, ""});
+  };
+  EXPECT_TRUE(next("Caliban's War (The Expanse, #2)", "Leviathan Wakes (The Expanse Book 1)"));
+  EXPECT_TRUE(next("Berserk, Vol. 10", "Berserk 9"));
+  EXPECT_TRUE(next("Faust, Part II", "Faust, Part I"));
+  EXPECT_TRUE(next("Saga, Volume IX", "Saga, Volume VIII"));
+  EXPECT_FALSE(next("Berserk 3", "Berserk 1"));
+  EXPECT_FALSE(next("Berserk 1", "Berserk 2"));
+  EXPECT_FALSE(next("Berserk 2", "Saga 1"));
+  EXPECT_FALSE(next("Berserk 2", "Berserk 1", "B"));
+  EXPECT_FALSE(next("Henry V", "Henry IV")) << "kings are no volumes";
+  EXPECT_FALSE(next("Dune Messiah", "Dune"));
+}
+
+TEST(Series, AVolumeBelongsToItsNameOrToItsAuthorsBeginning) {
+  const Book stone{"1", "Harry Potter and the Philosopher's Stone", {"J. K. Rowling"}, {}, ""};
+  const Book chamber{"2", "Harry Potter and the Chamber of Secrets", {"J. K. Rowling"}, {}, ""};
+  const Book parody{"3", "Harry Potter and the Chamber Pot", {"Somebody"}, {}, ""};
+  EXPECT_TRUE(same_series(stone, chamber));
+  EXPECT_FALSE(same_series(stone, parody));
+  EXPECT_TRUE(
+      same_series({"4", "Saga, Vol. 1", {"A"}, {}, ""}, {"5", "Saga, Vol. 2", {"B"}, {}, ""}));
+}
+
+TEST(Diversity, LikenessIsHalfAuthorHalfSubjects) {
+  const Book a{"a", "A", {"X"}, {"sea", "war"}, ""};
+  EXPECT_DOUBLE_EQ(likeness(a, {"b", "B", {"X"}, {"War", "Sea"}, ""}), 1);
+  EXPECT_DOUBLE_EQ(likeness(a, {"b", "B", {"Y"}, {"war", "love"}, ""}), 0.5 / 3);
+  EXPECT_DOUBLE_EQ(likeness(a, {"b", "B", {"Y"}, {}, ""}), 0);
+}
+
+TEST(Diversity, ADifferentBookIsPreferredToTheSameAgain) {
+  const Book first{"a", "A", {"X"}, {"sea"}, ""};
+  const Book again{"b", "B", {"Y"}, {"sea"}, ""};
+  const Book other{"c", "C", {"Z"}, {"love"}, ""};
+  const std::vector<Scored> candidates = {{&first, 1}, {&again, 0.9}, {&other, 0.8}};
+  DiversityRule rule{.relevance = 0.5};
+  EXPECT_EQ(choose_diverse(candidates, 2, rule), (std::vector<size_t>{0, 2}));
+  rule.relevance = 1;
+  EXPECT_EQ(choose_diverse(candidates, 2, rule), (std::vector<size_t>{0, 1}));
+}
+
+RC_GTEST_PROP(Diversity, NoAuthorAndNoSeriesHasMoreThanItsShare, ()) {
+  std::vector<Book> books;
+  const int number = *rc::gen::inRange(0, 40);
+  for (int i = 0; i < number; ++i) {
+    books.push_back({std::to_string(i),
+                     "Saga " + std::to_string(*rc::gen::inRange(0, 5)) + ", Vol. 1",
+                     {std::to_string(*rc::gen::inRange(0, 6))},
+                     {std::to_string(*rc::gen::inRange(0, 3))},
+                     ""});
+  }
+  std::vector<Scored> candidates;
+  for (const Book& book : books) candidates.push_back({&book, *rc::gen::inRange(0, 100) / 100.0});
+  const auto limit = *rc::gen::inRange<size_t>(1, 21);
+  const DiversityRule rule;
+  const auto chosen = choose_diverse(candidates, limit, rule);
+  RC_ASSERT(chosen.size() <= limit);
+  RC_ASSERT(std::set<size_t>(chosen.begin(), chosen.end()).size() == chosen.size());
+  const size_t author_max = (limit + 3) / 4;
+  const size_t series_max = (limit + 4) / 5;
+  std::map<std::string, size_t> authors, series;
+  for (const size_t place : chosen) {
+    RC_ASSERT(++authors[books[place].authors[0]] <= author_max);
+    RC_ASSERT(++series[series_of(books[place].title)] <= series_max);
+  }
+  // The best one is always there: diversity begins with the second.
+  if (!chosen.empty()) {
+    for (const Scored& candidate : candidates) {
+      RC_ASSERT(candidate.score <= candidates[chosen[0]].score);
+    }
+  }
+}
+
+}  // namespace
+}  // namespace bookstore::suggestions

@@ -1,0 +1,106 @@
+#include "suggestions/ranking/series.h"
+
+#include <algorithm>
+#include <array>
+#include <string_view>
+#include <vector>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_split.h"
+#include "absl/strings/strip.h"
+
+namespace bookstore::suggestions {
+namespace {
+
+constexpr std::array<std::string_view, 8> kVolumeWords = {"book", "vol", "vol.", "volume",
+                                                          "part", "no.", "band", "tome"};
+
+bool consists_of(absl::string_view word, const char* letters) {
+  return !word.empty() && word.find_first_not_of(letters) == absl::string_view::npos;
+}
+
+// Of i, v and x as they stand in volumes: a smaller one before a larger one is taken away.
+int roman_value(absl::string_view number) {
+  const auto value = [](char letter) { return letter == 'i' ? 1 : letter == 'v' ? 5 : 10; };
+  int sum = 0;
+  for (size_t i = 0; i < number.size(); ++i) {
+    const bool taken_away = i + 1 < number.size() && value(number[i]) < value(number[i + 1]);
+    sum += taken_away ? -value(number[i]) : value(number[i]);
+  }
+  return sum;
+}
+
+struct Place {
+  std::string series;         // empty: the title names none
+  std::optional<int> volume;  // nothing where the number may be something else
+};
+
+// Of "…, Book 2", "… #2", "… 2".
+Place place_at_end(const std::string& lower) {
+  std::vector<std::string> words = absl::StrSplit(lower, absl::ByAnyChar(" ,:"), absl::SkipEmpty());
+  if (words.size() < 2) return {};
+  const std::string number(absl::StripPrefix(words.back(), "#"));
+  words.pop_back();
+  const bool is_volume =
+      std::find(kVolumeWords.begin(), kVolumeWords.end(), words.back()) != kVolumeWords.end();
+  Place place;
+  if (int volume = 0; number.size() <= 3 && absl::SimpleAtoi(number, &volume)) {
+    place.volume = volume;
+  } else if (number.size() > 5 || !consists_of(number, "ivx") ||
+             (number.size() == 1 && !is_volume)) {
+    return {};
+  } else if (is_volume) {
+    place.volume = roman_value(number);
+  }
+  if (is_volume) words.pop_back();
+  for (const std::string& word : words) place.series += (place.series.empty() ? "" : " ") + word;
+  return place;
+}
+
+Place place_of(const std::string& title) {
+  const std::string lower = absl::AsciiStrToLower(title);
+  const size_t open = lower.rfind('(');
+  if (open != std::string::npos && lower.ends_with(')')) {
+    Place inside = place_at_end(lower.substr(open + 1, lower.size() - open - 2));
+    if (!inside.series.empty()) return inside;
+  }
+  return place_at_end(lower);
+}
+
+// The first two words of a title that goes on after them.
+std::string beginning(const std::string& title) {
+  const std::vector<std::string> words =
+      absl::StrSplit(absl::AsciiStrToLower(title), absl::ByAnyChar(" ,:"), absl::SkipEmpty());
+  if (words.size() < 3) return "";
+  return words[0] + ' ' + words[1];
+}
+
+bool share_author(const Book& a, const Book& b) {
+  return std::any_of(a.authors.begin(), a.authors.end(), [&](const std::string& author) {
+    return std::find(b.authors.begin(), b.authors.end(), author) != b.authors.end();
+  });
+}
+
+}  // namespace
+
+std::string series_of(const std::string& title) {
+  return place_of(title).series;
+}
+
+bool is_next_volume(const Book& book, const Book& other) {
+  const Place place = place_of(book.title);
+  if (place.series.empty() || !place.volume) return false;
+  const Place before = place_of(other.title);
+  return before.series == place.series && before.volume == *place.volume - 1 &&
+         share_author(book, other);
+}
+
+bool same_series(const Book& a, const Book& b) {
+  const std::string series = series_of(a.title);
+  if (!series.empty() && series == series_of(b.title)) return true;
+  const std::string words = beginning(a.title);
+  return !words.empty() && words == beginning(b.title) && share_author(a, b);
+}
+
+}  // namespace bookstore::suggestions

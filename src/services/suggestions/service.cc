@@ -1,0 +1,231 @@
+#include "suggestions/service.h"
+
+#include <set>
+#include <utility>
+
+#include "base/ids.h"
+#include "base/status.h"
+#include "rpc/error_detail.h"
+#include "rpc/order_key.h"
+#include "suggestions/ranking/reason.h"
+
+namespace bookstore::suggestions {
+namespace {
+
+namespace api = contracts::suggestions;
+
+constexpr uint32_t kLimitMax = 20;
+constexpr int kCartMax = 100;  // lines of a checkout
+constexpr size_t kCustomerIdMax = 64;
+constexpr size_t kKeptCartMax = 8;  // books; few carts of many are alike
+
+absl::Status check_limit(uint32_t limit) {
+  if (limit >= 1 && limit <= kLimitMax) return absl::OkStatus();
+  return rpc::refuse(absl::StatusCode::kInvalidArgument, "bad_limit", "limit is not 1 to 20");
+}
+
+absl::Status bad_book_id() {
+  return rpc::refuse(absl::StatusCode::kInvalidArgument, "bad_book_id",
+                     "a book id is 1 to 64 letters, digits or _.-");
+}
+
+telemetry::Counter& answers(telemetry::Registry& metrics, const char* result) {
+  return metrics.counter("bookstore_suggestions_answers_total",
+                         "Questions for suggestions, by what came of them.", {{"result", result}});
+}
+
+absl::Status check_customer(const std::string& customer_id) {
+  if (customer_id.size() <= kCustomerIdMax) return absl::OkStatus();
+  return rpc::refuse(absl::StatusCode::kInvalidArgument, "bad_customer_id",
+                     "a customer id is at most 64 characters");
+}
+
+api::Reason::Kind kind_of(Reason::Kind kind) {
+  switch (kind) {
+    case Reason::Kind::kBoughtTogether:
+      return api::Reason::KIND_BOUGHT_TOGETHER;
+    case Reason::Kind::kSimilar:
+      return api::Reason::KIND_SIMILAR;
+    case Reason::Kind::kBecauseYouBought:
+      return api::Reason::KIND_BECAUSE_YOU_BOUGHT;
+    case Reason::Kind::kPopular:
+      return api::Reason::KIND_POPULAR;
+  }
+  return api::Reason::KIND_UNSPECIFIED;
+}
+
+void fill(Reason reason, api::Reason& out) {
+  out.set_kind(kind_of(reason.kind));
+  out.set_book_id(std::move(reason.book_id));
+  out.set_title(std::move(reason.title));
+  out.set_customers(static_cast<uint64_t>(reason.buyers));
+  for (std::string& subject : reason.subjects) out.add_subjects(std::move(subject));
+  out.set_author(std::move(reason.author));
+  out.set_next_volume(reason.next_volume);
+}
+
+api::SuggestReply reply_of(std::vector<Suggestion> suggestions) {
+  api::SuggestReply reply;
+  for (Suggestion& suggestion : suggestions) {
+    api::Suggestion* out = reply.add_suggestions();
+    out->set_book_id(std::move(suggestion.book.id));
+    out->set_title(std::move(suggestion.book.title));
+    for (std::string& author : suggestion.book.authors) out->add_authors(std::move(author));
+    out->set_score(suggestion.score);
+    out->set_reason(sentence(suggestion.reason));
+    fill(std::move(suggestion.reason), *out->mutable_because());
+  }
+  return reply;
+}
+
+}  // namespace
+
+Service::Service(Config config, Store& store, Recommender recommender, const base::Clock& clock,
+                 telemetry::Registry& metrics)
+    : store_(store),
+      recommender_(std::move(recommender)),
+      clock_(clock),
+      carts_({.lifetime_ms = config.order_lifetime_ms, .capacity = config.orders_max}),
+      answers_({.lifetime_ms = config.answers_kept_ms, .capacity = config.answers_max}),
+      answered_(answers(metrics, "answered")),
+      empty_(answers(metrics, "empty")),
+      failed_(answers(metrics, "failed")),
+      search_ms_(metrics.histogram("bookstore_suggestions_search_ms",
+                                   "Time of the search in the database.")) {
+  telemetry::Gauge& orders =
+      metrics.gauge("bookstore_suggestions_orders", "Orders whose cart is kept for Suggest.");
+  metrics.on_collect([this, &orders] { orders.set(static_cast<double>(carts_.size())); });
+}
+
+void Service::register_on(rpc::Server& server) {
+  // Init keeps ids in memory and runs where it arrives; the others wait for the database.
+  server.handle_async(api::kInit, [this](auto call, const InitRequest& request, auto respond) {
+    respond(init(*call, request));
+  });
+  server.handle(api::kSuggest, [this](rpc::ServerCall& call, const SuggestRequest& request) {
+    return suggest(call, request);
+  });
+  server.handle(api::kSimilar, [this](rpc::ServerCall& call, const SimilarRequest& request) {
+    return similar(call, request);
+  });
+  server.handle(api::kRecommend, [this](rpc::ServerCall& call, const RecommendRequest& request) {
+    return recommend(call, request);
+  });
+  server.handle(api::kIndexStatus, [this](rpc::ServerCall& call, const api::IndexStatusRequest&) {
+    return index_status(call);
+  });
+}
+
+void Service::forget(const std::string& order_id, causality::Epoch epoch) {
+  carts_.erase(rpc::key_text(order_id, epoch));
+}
+
+absl::StatusOr<Service::InitReply> Service::init(const rpc::ServerCall& call,
+                                                 const InitRequest& request) {
+  BOOKSTORE_RETURN_IF_ERROR(rpc::check_same_order(call, request.order()));
+  if (request.book_ids().empty() || request.book_ids_size() > kCartMax) {
+    return rpc::refuse(absl::StatusCode::kInvalidArgument, "bad_cart", "a cart has 1 to 100 books");
+  }
+  BOOKSTORE_RETURN_IF_ERROR(check_customer(request.customer_id()));
+  Cart cart{.books = {}, .customer_id = request.customer_id()};
+  std::set<std::string> seen;
+  for (const std::string& id : request.book_ids()) {
+    if (!base::valid_book_id(id)) return bad_book_id();
+    if (seen.insert(id).second) cart.books.push_back(id);
+  }
+  const bool kept = carts_.put(rpc::key_text(request.order()),
+                               std::make_shared<const Cart>(std::move(cart)), clock_.steady_ms());
+  if (!kept) return rpc::too_many_orders();
+  return InitReply();
+}
+
+absl::StatusOr<Service::SuggestReply> Service::suggest(const rpc::ServerCall& call,
+                                                       const SuggestRequest& request) {
+  BOOKSTORE_RETURN_IF_ERROR(rpc::check_same_order(call, request.order()));
+  BOOKSTORE_RETURN_IF_ERROR(check_limit(request.limit()));
+  const auto cart = carts_.find(rpc::key_text(request.order()), clock_.steady_ms());
+  if (!cart) return rpc::unknown_order();
+  const Cart& known = **cart;
+  return answer({.books = known.books,
+                 .customer_id = known.customer_id,
+                 .by_history = true,
+                 .limit = request.limit()},
+                call.deadline());
+}
+
+absl::StatusOr<Service::SuggestReply> Service::similar(const rpc::ServerCall& call,
+                                                       const SimilarRequest& request) {
+  BOOKSTORE_RETURN_IF_ERROR(check_limit(request.limit()));
+  BOOKSTORE_RETURN_IF_ERROR(check_customer(request.customer_id()));
+  if (!base::valid_book_id(request.book_id())) return bad_book_id();
+  return answer({.books = {request.book_id()},
+                 .customer_id = request.customer_id(),
+                 .by_history = false,
+                 .limit = request.limit()},
+                call.deadline());
+}
+
+absl::StatusOr<Service::SuggestReply> Service::recommend(const rpc::ServerCall& call,
+                                                         const RecommendRequest& request) {
+  BOOKSTORE_RETURN_IF_ERROR(check_limit(request.limit()));
+  BOOKSTORE_RETURN_IF_ERROR(check_customer(request.customer_id()));
+  return search({.books = {},
+                 .customer_id = request.customer_id(),
+                 .by_history = true,
+                 .limit = request.limit()},
+                call.deadline());
+}
+
+// A popular book is in many carts: its search is the most expensive part of a checkout.
+absl::StatusOr<Service::SuggestReply> Service::answer(const Recommender::Question& question,
+                                                      base::Deadline deadline) {
+  if (!question.customer_id.empty() || question.books.size() > kKeptCartMax) {
+    return search(question, deadline);
+  }
+  std::string key = std::to_string(question.limit);
+  for (const std::string& book_id : question.books) key += ' ' + book_id;
+  const auto kept = answers_.find(key, clock_.steady_ms());
+  if (kept && still_sellable(**kept, deadline)) {
+    ((*kept)->suggestions().empty() ? empty_ : answered_).increment();
+    return **kept;
+  }
+  auto found = search(question, deadline);
+  if (found.ok()) {
+    // No room is no harm: it is searched for again.
+    static_cast<void>(
+        answers_.put(key, std::make_shared<const SuggestReply>(*found), clock_.steady_ms()));
+  }
+  return found;
+}
+
+bool Service::still_sellable(const SuggestReply& reply, base::Deadline deadline) {
+  std::vector<std::string> book_ids;
+  for (const auto& suggestion : reply.suggestions()) book_ids.push_back(suggestion.book_id());
+  if (book_ids.empty()) return true;
+  const auto sellable = recommender_.sellable(book_ids, deadline);
+  return sellable.ok() && sellable->size() == book_ids.size();
+}
+
+absl::StatusOr<Service::SuggestReply> Service::search(const Recommender::Question& question,
+                                                      base::Deadline deadline) {
+  const base::SteadyMs started_ms = clock_.steady_ms();
+  auto found = recommender_.suggest(question, deadline);
+  search_ms_.observe(static_cast<double>(clock_.steady_ms() - started_ms));
+  if (!found.ok()) {
+    if (!absl::IsNotFound(found.status())) failed_.increment();
+    return found.status();
+  }
+  (found->empty() ? empty_ : answered_).increment();
+  return reply_of(*std::move(found));
+}
+
+absl::StatusOr<Service::IndexStatusReply> Service::index_status(const rpc::ServerCall& call) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto status, store_.index_status(call.deadline()));
+  IndexStatusReply reply;
+  reply.set_books(status.books);
+  reply.set_indexed(status.indexed);
+  reply.set_model_revision(store_.model_revision());
+  return reply;
+}
+
+}  // namespace bookstore::suggestions

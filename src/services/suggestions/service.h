@@ -1,0 +1,75 @@
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "base/clock.h"
+#include "base/expiring_map.h"
+#include "causality/order_lifecycle.h"
+#include "contracts/methods.h"
+#include "rpc/server.h"
+#include "suggestions/recommender.h"
+#include "suggestions/vectors/store.h"
+#include "telemetry/metrics.h"
+
+namespace bookstore::suggestions {
+
+// bookstore.suggestions.v1.Suggestions: books for an order's cart, for one book's page, for a
+// customer. Between Init and Suggest it keeps an order's cart in memory. All arguments outlive the
+// service, the service outlives the server.
+class Service {
+ public:
+  struct Config {
+    base::DurationMs order_lifetime_ms = 60'000;  // longer than any checkout's deadline
+    size_t orders_max = 100'000;                  // then Init is refused
+    // What was found for the cart of a shopper nobody knows is answered again for so long, unless
+    // one of it was sold out meanwhile: a book that changed may still be shown as it was.
+    base::DurationMs answers_kept_ms = 60'000;
+    size_t answers_max = 2'000;  // of small carts; then nothing more is kept
+  };
+  Service(Config config, Store& store, Recommender recommender, const base::Clock& clock,
+          telemetry::Registry& metrics);
+
+  void register_on(rpc::Server& server);
+  // The order's work is over: drops what Init brought. Any thread.
+  void forget(const std::string& order_id, causality::Epoch epoch);
+
+ private:
+  using InitRequest = contracts::suggestions::InitRequest;
+  using InitReply = contracts::suggestions::InitReply;
+  using SuggestRequest = contracts::suggestions::SuggestRequest;
+  using SimilarRequest = contracts::suggestions::SimilarRequest;
+  using RecommendRequest = contracts::suggestions::RecommendRequest;
+  using SuggestReply = contracts::suggestions::SuggestReply;
+  using IndexStatusReply = contracts::suggestions::IndexStatusReply;
+  struct Cart {
+    std::vector<std::string> books;
+    std::string customer_id;
+  };
+
+  absl::StatusOr<InitReply> init(const rpc::ServerCall& call, const InitRequest& request);
+  absl::StatusOr<SuggestReply> suggest(const rpc::ServerCall& call, const SuggestRequest& request);
+  absl::StatusOr<SuggestReply> similar(const rpc::ServerCall& call, const SimilarRequest& request);
+  absl::StatusOr<IndexStatusReply> index_status(const rpc::ServerCall& call);
+  absl::StatusOr<SuggestReply> recommend(const rpc::ServerCall& call,
+                                         const RecommendRequest& request);
+  absl::StatusOr<SuggestReply> answer(const Recommender::Question& question,
+                                      base::Deadline deadline);
+  absl::StatusOr<SuggestReply> search(const Recommender::Question& question,
+                                      base::Deadline deadline);
+  bool still_sellable(const SuggestReply& reply, base::Deadline deadline);
+
+  Store& store_;
+  Recommender recommender_;
+  const base::Clock& clock_;
+  base::ExpiringMap<std::shared_ptr<const Cart>> carts_;
+  base::ExpiringMap<std::shared_ptr<const SuggestReply>> answers_;
+  telemetry::Counter& answered_;
+  telemetry::Counter& empty_;
+  telemetry::Counter& failed_;
+  telemetry::Histogram& search_ms_;
+};
+
+}  // namespace bookstore::suggestions

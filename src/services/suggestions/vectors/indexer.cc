@@ -1,0 +1,164 @@
+#include "suggestions/vectors/indexer.h"
+
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "base/backoff.h"
+#include "base/check.h"
+#include "base/status.h"
+#include "postgres/outage_log.h"
+#include "suggestions/vectors/book_text.h"
+
+namespace bookstore::suggestions {
+namespace {
+
+constexpr char kCatalogueChannel[] = "catalogue_changed";  // db/migrations/0001_catalogue.sql
+// One statement of ours; the largest, a batch of vectors, takes milliseconds.
+constexpr base::DurationMs kIndexStatementMs = 10'000;
+// An import must not slow the checkouts of the same machine down.
+constexpr int kNiceness = 10;
+
+postgres::OutageLog& indexing_outages() {
+  static auto& log = *new postgres::OutageLog("indexing_failed", "indexing_goes_on");
+  return log;
+}
+
+}  // namespace
+
+Indexer::Indexer(Config config, Store& store, Encode encode, const base::Clock& clock,
+                 telemetry::Registry& metrics)
+    : config_(std::move(config)),
+      store_(store),
+      encode_(std::move(encode)),
+      clock_(clock),
+      embedded_(metrics.counter("bookstore_suggestions_embedded_total", "Books embedded.")),
+      failures_(metrics.counter("bookstore_suggestions_index_failures_total",
+                                "Passes over the catalogue that ended in an error.")),
+      batch_ms_(metrics.histogram("bookstore_suggestions_batch_ms",
+                                  "Time to embed and save one batch of books.")),
+      books_(metrics.gauge("bookstore_suggestions_books", "Books of the catalogue.",
+                           {{"model", store.model_revision()}})),
+      covered_(metrics.gauge("bookstore_suggestions_books_covered",
+                             "Books that have a vector of the model.",
+                             {{"model", store.model_revision()}})) {}
+
+void Indexer::start() {
+  task_.start({.thread_name = "indexer", .niceness = kNiceness},
+              [this](std::stop_token stop) { return run_once(stop); });
+}
+
+std::string Indexer::behind() const {
+  const std::lock_guard lock(mutex_);
+  return behind_;
+}
+
+void Indexer::set_behind(std::string reason) {
+  const std::lock_guard lock(mutex_);
+  behind_ = std::move(reason);
+}
+
+base::Deadline Indexer::deadline() const {
+  return base::Deadline::after(clock_, kIndexStatementMs);
+}
+
+// Indexes pending books, then waits for a change. Returns the delay until the next call.
+base::DurationMs Indexer::run_once(const std::stop_token& stop) {
+  // Listening begins before the catalogue is read, so no change falls between the two.
+  absl::Status status = listener_ == nullptr ? listen() : absl::OkStatus();
+  if (status.ok()) status = catch_up();
+  if (stop.stop_requested()) return 0;
+  indexing_outages().note(store_.model_revision(), status, clock_.steady_ms());
+  if (status.ok()) status = wait_for_change(stop);
+  if (status.ok() || stop.stop_requested()) {
+    retries_ = 0;
+    return 0;
+  }
+  failures_.increment();
+  set_behind(base::describe(status));
+  listener_ = nullptr;
+  return base::Backoff{config_.retry_first_ms, config_.retry_max_ms}.delay_ms(retries_++);
+}
+
+absl::Status Indexer::listen() {
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      listener_,
+      postgres::Listener::open(config_.conninfo, {kCatalogueChannel}, clock_, deadline()));
+  return absl::OkStatus();
+}
+
+absl::Status Indexer::catch_up() {
+  BOOKSTORE_RETURN_IF_ERROR(store_.use_model(deadline()).status());
+  BOOKSTORE_RETURN_IF_ERROR(store_.drop_orphans(deadline()));
+  BOOKSTORE_RETURN_IF_ERROR(look_how_far());
+  BOOKSTORE_ASSIGN_OR_RETURN(const bool loading, store_.loading(deadline()));
+  if (loading) return absl::OkStatus();  // the import tells when it is through
+  base::SteadyMs looked_ms = clock_.steady_ms();
+  std::string last;
+  bool changed = false;
+  do {
+    BOOKSTORE_ASSIGN_OR_RETURN(last, index_batch(last));
+    changed = changed || !last.empty();
+    if (last.empty() || clock_.steady_ms() - looked_ms < config_.look_every_ms) continue;
+    BOOKSTORE_RETURN_IF_ERROR(look_how_far());
+    // One that began meanwhile would do the same work beside this one.
+    BOOKSTORE_ASSIGN_OR_RETURN(const bool import_began, store_.loading(deadline()));
+    if (import_began) return absl::OkStatus();
+    looked_ms = clock_.steady_ms();
+  } while (!last.empty() && !stopping());
+  if (stopping()) return absl::OkStatus();
+  // Most passes find nothing to do, and counting reads every row.
+  if (changed) {
+    BOOKSTORE_RETURN_IF_ERROR(look_how_far());
+  }
+  set_behind("");
+  return config_.caught_up ? config_.caught_up(last_look_) : absl::OkStatus();
+}
+
+absl::Status Indexer::look_how_far() {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto status, store_.index_status(deadline()));
+  last_look_ = status;
+  complete_ = status.covered >= status.books;
+  covered_.set(static_cast<double>(status.covered));
+  books_.set(static_cast<double>(status.books));
+  if (config_.counted) config_.counted(status);
+  if (status.indexed < status.books) {
+    set_behind(absl::StrCat(status.indexed, " of ", status.books, " books have a vector"));
+  }
+  return absl::OkStatus();
+}
+
+// The last book's id; empty when nothing came after `after`.
+absl::StatusOr<std::string> Indexer::index_batch(const std::string& after) {
+  const base::SteadyMs started_ms = clock_.steady_ms();
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto pending, store_.pending(after, config_.batch, deadline()));
+  if (pending.empty()) return "";
+  std::vector<std::string> texts;
+  std::vector<Store::Embedded> embedded;
+  std::vector<Store::Unchanged> unchanged;
+  for (const Store::Pending& next : pending) {
+    std::string text = book_text(next.book);
+    std::string hash = text_hash(text);
+    if (hash == next.stored_hash) {
+      unchanged.push_back({next.book.id, next.book_revision});
+      continue;
+    }
+    embedded.push_back({next.book.id, next.book_revision, std::move(hash), {}});
+    texts.push_back(std::move(text));
+  }
+  auto vectors = encode_(texts);
+  BOOKSTORE_CHECK(vectors.size() == embedded.size());
+  for (size_t i = 0; i < vectors.size(); ++i) embedded[i].vector = std::move(vectors[i]);
+  BOOKSTORE_RETURN_IF_ERROR(store_.confirm(unchanged, deadline()));
+  BOOKSTORE_RETURN_IF_ERROR(store_.save(embedded, deadline()));
+  embedded_.increment(embedded.size());
+  batch_ms_.observe(static_cast<double>(clock_.steady_ms() - started_ms));
+  return pending.back().book.id;
+}
+
+absl::Status Indexer::wait_for_change(const std::stop_token& stop) {
+  const std::stop_callback interrupt(stop, [this] { listener_->interrupt(); });
+  // An import tells of each of its transactions, and one pass answers all of them.
+  return listener_->wait_for_any(base::Deadline::after(clock_, config_.recheck_ms)).status();
+}
+
+}  // namespace bookstore::suggestions

@@ -1,0 +1,184 @@
+// The model changes under a running shop: what questions and pages get until every book has a
+// vector of the new one.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <optional>
+
+#include "base/random.h"
+#include "embedding/model.h"
+#include "rpc/client.h"
+#include "suggestions/search_service.h"
+#include "suggestions/service.h"
+#include "suggestions/vectors/indexer.h"
+#include "tests/fakes/embedding/tiny_model.h"
+#include "tests/fakes/suggestions/test_catalogue.h"
+
+namespace bookstore::suggestions {
+namespace {
+
+namespace api = contracts::suggestions;
+using postgres::TestDatabase;
+
+// A model of 64 numbers, put where the columns have 384: two models that use different places have
+// nothing in common, so that a comparison of one's question with the other's books gives 0.
+class PlacedModel {
+ public:
+  PlacedModel(embedding::TinyModel::Names names, size_t place) : files_(names), place_(place) {
+    auto model = embedding::Model::load_unpinned(files_.folder());
+    EXPECT_TRUE(model.ok()) << model.status();
+    model_.emplace(*std::move(model));
+  }
+  const std::string& revision() const { return model_->revision(); }
+  std::vector<float> encode(const std::string& text) const {
+    std::vector<float> vector(Store::kWidth);
+    const auto small = model_->encode(text);
+    std::copy(small.begin(), small.end(), vector.begin() + static_cast<ptrdiff_t>(place_));
+    return vector;
+  }
+  Encode encoder() const {
+    return [this](std::span<const std::string> texts) {
+      std::vector<std::vector<float>> vectors;
+      for (const std::string& text : texts) vectors.push_back(encode(text));
+      return vectors;
+    };
+  }
+
+ private:
+  const embedding::TinyModel files_;
+  const size_t place_;
+  std::optional<embedding::Model> model_;
+};
+
+class AnotherModel : public testing::Test {
+ protected:
+  void SetUp() override {
+    if (!TestDatabase::available()) GTEST_SKIP() << TestDatabase::kSkipReason;
+    catalogue_.emplace(TestDatabase::shared());
+    pool().query({"TRUNCATE suggestions.model"}, {}, deadline()).IgnoreError();
+    for (const char* id : {"a", "b", "c", "d", "e", "f"})
+      catalogue_->put({id, std::string("book ") + id, {"A"}, {"shop"}, "a book shop."});
+    old_store_.emplace(pool(), old_.revision());
+    new_store_.emplace(pool(), new_.revision());
+    ASSERT_TRUE(indexer(*old_store_, old_).catch_up().ok());
+  }
+  static postgres::Pool& pool() { return TestDatabase::shared().pool(); }
+  static base::Deadline deadline() { return TestDatabase::shared().deadline(); }
+  Indexer& indexer(Store& store, const PlacedModel& model, size_t batch = 2) {
+    return *indexers_.emplace_back(std::make_unique<Indexer>(
+        Indexer::Config{.conninfo = TestDatabase::shared().conninfo(), .batch = batch}, store,
+        model.encoder(), clock_, metrics_));
+  }
+  static uint64_t covered(Store& store) {
+    const auto status = store.index_status(deadline());
+    EXPECT_TRUE(status.ok()) << status.status();
+    return status.ok() ? status->covered : 0;
+  }
+  // Embeds as many books with the new model as one batch has.
+  void embed_some(size_t books) {
+    const auto pending = new_store_->pending("", books, deadline());
+    ASSERT_TRUE(pending.ok()) << pending.status();
+    std::vector<Store::Embedded> rows;
+    for (const auto& next : *pending)
+      rows.push_back(
+          {next.book.id, next.book_revision, std::string(16, '0'), new_.encode(next.book.title)});
+    ASSERT_TRUE(new_store_->load(rows, deadline()).ok());
+  }
+  // What a process answers that has the new model, and the old one too if `with_old`.
+  api::SearchReply ask(bool with_old) {
+    const VectorSearch old_vectors(pool(), old_.revision()), new_vectors(pool(), new_.revision());
+    const auto model = [](const PlacedModel& placed, const VectorSearch& vectors, Store& store) {
+      return QuestionModel{[&placed](const std::string& text) { return placed.encode(text); },
+                           &vectors, [&store] { return covered(store) == 6; }};
+    };
+    std::vector<QuestionModel> models = {model(new_, new_vectors, *new_store_)};
+    if (with_old) models.push_back(model(old_, old_vectors, *old_store_));
+    SearchService search({}, models, clock_, metrics_);
+    Service service({}, *new_store_, {pool(), *new_store_}, clock_, metrics_);
+    rpc::Server server({.listen = "127.0.0.1:0"}, clock_, nullptr);
+    service.register_on(server);
+    search.register_on(server);
+    const auto port = server.start();
+    EXPECT_TRUE(port.ok()) << port.status();
+    rpc::Client client(
+        {.peer = "suggestions", .addresses = {"127.0.0.1:" + std::to_string(port.value_or(0))}},
+        clock_, random_);
+    api::SearchRequest request;
+    request.set_question("a book shop");
+    request.set_limit(10);
+    const auto reply = client.call_and_wait(api::kSearch, request, {.deadline = deadline()});
+    EXPECT_TRUE(reply.ok()) << reply.status();
+    for (const auto& hit : reply->hits())
+      EXPECT_GT(hit.similarity(), 0.1) << "vectors of two models were compared";
+    return reply.value_or(api::SearchReply{});
+  }
+
+  base::SystemClock clock_;
+  base::SystemRandom random_;
+  telemetry::Registry metrics_;
+  PlacedModel old_{embedding::TinyModel::Names::kPlain, 0};
+  PlacedModel new_{embedding::TinyModel::Names::kPrefixed, 64};
+  std::optional<TestCatalogue> catalogue_;
+  std::optional<Store> old_store_, new_store_;
+  std::vector<std::unique_ptr<Indexer>> indexers_;
+};
+
+TEST_F(AnotherModel, QuestionsGoToTheOldOneUntilEveryBookHasAVectorOfTheNew) {
+  ASSERT_NE(old_.revision(), new_.revision());
+  embed_some(3);
+  const auto meanwhile = ask(/*with_old=*/true);
+  EXPECT_EQ(meanwhile.hits_size(), 6);
+  EXPECT_TRUE(meanwhile.complete());
+  ASSERT_TRUE(indexer(*new_store_, new_).catch_up().ok());
+  const auto after = ask(/*with_old=*/true);
+  EXPECT_EQ(after.hits_size(), 6);
+  EXPECT_TRUE(after.complete());
+}
+
+TEST_F(AnotherModel, WithoutTheOldModelTheBooksThatHaveAVectorAnswerAndItSaysSo) {
+  embed_some(3);
+  const auto meanwhile = ask(/*with_old=*/false);
+  EXPECT_EQ(meanwhile.hits_size(), 3);
+  EXPECT_FALSE(meanwhile.complete());
+}
+
+TEST_F(AnotherModel, NeighboursOfABookNeedNoModelAndGoOn) {
+  embed_some(2);
+  EXPECT_EQ(covered(*new_store_), 2u);
+  EXPECT_EQ(new_store_->neighbours_revision(), old_.revision());
+  auto lease = pool().acquire(deadline());
+  ASSERT_TRUE(lease.ok()) << lease.status();
+  postgres::Batch batch(**lease);
+  const auto places =
+      new_store_->add_near(batch, {.anchors = {"f"}, .excluded = {"f"}, .per_book = 5});
+  const auto results = batch.run(deadline());
+  ASSERT_TRUE(results.ok()) << results.status();
+  EXPECT_EQ(Store::read_near(*results, places).candidates.size(), 5u);
+  ASSERT_TRUE(indexer(*new_store_, new_).catch_up().ok());
+  EXPECT_EQ(new_store_->neighbours_revision(), new_.revision());
+}
+
+TEST_F(AnotherModel, TheOldVectorsGoOnceNobodyServesThemForLong) {
+  ASSERT_TRUE(indexer(*new_store_, new_).catch_up().ok());
+  EXPECT_EQ(covered(*old_store_), 6u) << "a process with the old model may still run";
+  ASSERT_TRUE(pool()
+                  .query({"UPDATE suggestions.model SET used_at = now() - interval '2 hours' "
+                          "WHERE revision = $1"},
+                         {old_.revision()}, deadline())
+                  .ok());
+  ASSERT_TRUE(indexer(*new_store_, new_).catch_up().ok());
+  EXPECT_EQ(covered(*old_store_), 0u);
+  EXPECT_EQ(covered(*new_store_), 6u);
+}
+
+TEST_F(AnotherModel, AnImportThatComputesVectorsIsLeftTheWork) {
+  ASSERT_TRUE(new_store_->begin_loading(deadline()).ok());
+  ASSERT_TRUE(indexer(*new_store_, new_).catch_up().ok());
+  EXPECT_EQ(covered(*new_store_), 0u);
+  ASSERT_TRUE(new_store_->end_loading(deadline()).ok());
+  ASSERT_TRUE(indexer(*new_store_, new_).catch_up().ok());
+  EXPECT_EQ(covered(*new_store_), 6u);
+}
+
+}  // namespace
+}  // namespace bookstore::suggestions

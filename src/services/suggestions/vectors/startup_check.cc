@@ -1,0 +1,85 @@
+#include "suggestions/vectors/startup_check.h"
+
+#include <charconv>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "base/status.h"
+
+namespace bookstore::suggestions {
+namespace {
+
+// Rounding to half precision moves a cosine by less.
+constexpr double kSame = 0.9999;
+constexpr size_t kNearest = 10;
+
+constexpr postgres::Statement kOperatorClass{
+    "SELECT EXISTS (SELECT FROM pg_opclass c JOIN pg_am a ON a.oid = c.opcmethod "
+    " WHERE c.opcname = 'halfvec_ip_ops' AND a.amname = 'hnsw') AS there"};
+// From the primary key alone.
+constexpr postgres::Statement kCount{
+    "SELECT count(*) AS vectors FROM suggestions.book_embedding WHERE model_revision = $1"};
+constexpr postgres::Statement kRead{
+    "SELECT count(*) AS read, coalesce(max(book_id), '') AS last, "
+    " count(*) FILTER (WHERE abs(vector_norm(embedding) - 1) > 1e-3) AS not_unit "
+    "FROM (SELECT book_id, embedding FROM suggestions.book_embedding "
+    " WHERE model_revision = $1 AND book_id > $2 ORDER BY book_id LIMIT $3) vectors"};
+constexpr postgres::Statement kCanary{
+    "SELECT embedding::text AS embedding FROM suggestions.book_embedding "
+    "WHERE model_revision = $1 AND book_id > $2 ORDER BY book_id LIMIT $3"};
+
+std::vector<float> read_vector(std::string_view text) {
+  std::vector<float> vector;
+  const char* at = text.data() + 1;  // after the bracket
+  const char* const end = text.data() + text.size();
+  for (float value = 0; at < end; ++at) {
+    at = std::from_chars(at, end, value).ptr;
+    vector.push_back(value);
+  }
+  return vector;
+}
+
+}  // namespace
+
+absl::StatusOr<std::string> SelfTest::run(const Store::IndexStatus& expected,
+                                          base::Deadline deadline) {
+  const std::string& revision = search_.model_revision();
+  std::vector<postgres::Result> results;
+  {  // the connection goes back before a search asks for one
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto lease, pool_.acquire(deadline));
+    postgres::Batch batch(*lease);
+    batch.add(kOperatorClass, {});
+    batch.add(kCount, {revision});
+    batch.add(kRead, {revision, after_, kReadMax});
+    batch.add(kCanary, {revision, after_, kCanaries});
+    BOOKSTORE_ASSIGN_OR_RETURN(results, batch.run(deadline));
+  }
+  const postgres::Row read = results[2][0];
+  after_ = read.int64("read") < kReadMax ? "" : read.text("last");
+  if (!results[0][0].boolean("there")) return "pgvector has no halfvec_ip_ops for HNSW";
+  const auto vectors = static_cast<uint64_t>(results[1][0].int64("vectors"));
+  if (vectors < expected.covered) {
+    return absl::StrCat("there are ", vectors, " vectors, and ", expected.covered, " were counted");
+  }
+  if (read.int64("not_unit") > 0) {
+    return absl::StrCat(read.int64("not_unit"), " vectors are not of length 1");
+  }
+  return search_for(results[3], deadline);
+}
+
+// An index may miss one now and then; comparing everything may not.
+absl::StatusOr<std::string> SelfTest::search_for(const postgres::Result& canaries,
+                                                 base::Deadline deadline) const {
+  size_t found = 0;
+  for (const postgres::Row& canary : canaries) {
+    BOOKSTORE_ASSIGN_OR_RETURN(
+        const auto near,
+        search_.nearest(read_vector(canary.raw("embedding")), {}, kNearest, deadline));
+    found += !near.empty() && near[0].similarity > kSame;
+  }
+  const size_t wanted = search_.indexed() ? (canaries.rows() + 1) / 2 : canaries.rows();
+  if (found >= wanted) return "";
+  return absl::StrCat("searches find ", found, " of ", canaries.rows(), " vectors that are there");
+}
+
+}  // namespace bookstore::suggestions

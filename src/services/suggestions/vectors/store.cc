@@ -1,0 +1,326 @@
+#include "suggestions/vectors/store.h"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <map>
+
+#include "absl/strings/str_cat.h"
+#include "base/check.h"
+#include "base/status.h"
+#include "suggestions/vectors/index_settings.h"
+#include "suggestions/vectors/vector_index.h"
+#include "suggestions/vectors/vector_text.h"
+
+namespace bookstore::suggestions {
+namespace {
+
+using Version = std::array<int, 3>;
+// Before it: lost rows and damaged indexes in HNSW, a buffer overflow in its parallel build.
+constexpr Version kPgvectorMin = {0, 8, 6};
+
+constexpr postgres::Statement kPgvector{
+    "SELECT extversion FROM pg_extension WHERE extname = 'vector'"};
+
+constexpr postgres::Statement kPending{
+    "SELECT b.book_id, b.title, b.authors, b.subjects, b.description, b.revision, "
+    " coalesce(e.text_hash, '') AS stored_hash "
+    "FROM catalogue.published_books b "
+    "LEFT JOIN suggestions.book_embedding e ON e.book_id = b.book_id AND e.model_revision = $1 "
+    "WHERE b.book_id > $2 AND (e.book_id IS NULL OR e.book_revision <> b.revision) "
+    "ORDER BY b.book_id LIMIT $3"};
+
+constexpr postgres::Statement kSave{
+    "INSERT INTO suggestions.book_embedding AS e "
+    "(book_id, model_revision, book_revision, text_hash, embedding) "
+    "SELECT book_id, $1, book_revision, text_hash, embedding::vector "
+    "FROM unnest($2::text[], $3::bigint[], $4::text[], $5::text[]) "
+    " AS row(book_id, book_revision, text_hash, embedding) "
+    "ORDER BY book_id "
+    "ON CONFLICT (model_revision, book_id) DO UPDATE SET "
+    " book_revision = excluded.book_revision, text_hash = excluded.text_hash, "
+    " embedding = excluded.embedding, embedded_at = now() "
+    "WHERE e.book_revision <= excluded.book_revision"};
+
+constexpr char kMakeStaging[] =
+    "CREATE TEMP TABLE IF NOT EXISTS loading_embedding (book_id text, book_revision bigint, "
+    "text_hash text, embedding vector(384)) ON COMMIT DELETE ROWS";
+constexpr char kCopy[] = "COPY loading_embedding FROM STDIN";
+constexpr postgres::Statement kSaveStaged{
+    "INSERT INTO suggestions.book_embedding AS e "
+    "(book_id, model_revision, book_revision, text_hash, embedding) "
+    "SELECT book_id, $1, book_revision, text_hash, embedding FROM loading_embedding "
+    "ORDER BY book_id "
+    "ON CONFLICT (model_revision, book_id) DO UPDATE SET "
+    " book_revision = excluded.book_revision, text_hash = excluded.text_hash, "
+    " embedding = excluded.embedding, embedded_at = now() "
+    "WHERE e.book_revision <= excluded.book_revision"};
+
+constexpr postgres::Statement kUseModel{
+    "INSERT INTO suggestions.model AS m (revision) VALUES ($1) "
+    "ON CONFLICT (revision) DO UPDATE SET used_at = now()"};
+constexpr postgres::Statement kDropModels{
+    "DELETE FROM suggestions.model WHERE used_at < now() - $1::interval"};
+constexpr postgres::Statement kDropVectors{
+    "DELETE FROM suggestions.book_embedding e WHERE NOT EXISTS "
+    "(SELECT FROM suggestions.model m WHERE m.revision = e.model_revision)"};
+constexpr postgres::Statement kBeginLoading{
+    "INSERT INTO suggestions.model AS m (revision, loading_until) "
+    "VALUES ($1, now() + $2 * interval '1 millisecond') "
+    "ON CONFLICT (revision) DO UPDATE SET used_at = now(), "
+    " loading_until = excluded.loading_until"};
+// Who waits for the work to be done listens there.
+constexpr postgres::Statement kEndLoading{
+    "WITH ended AS (UPDATE suggestions.model SET loading_until = NULL WHERE revision = $1) "
+    "SELECT pg_notify('catalogue_changed', '')"};
+constexpr postgres::Statement kLoading{
+    "SELECT EXISTS (SELECT FROM suggestions.model WHERE revision = $1 AND loading_until > now()) "
+    "AS loading"};
+
+constexpr postgres::Statement kConfirm{
+    "UPDATE suggestions.book_embedding e SET book_revision = row.book_revision "
+    "FROM unnest($2::text[], $3::bigint[]) AS row(book_id, book_revision) "
+    "WHERE e.book_id = row.book_id AND e.model_revision = $1 "
+    " AND e.book_revision < row.book_revision"};
+
+constexpr postgres::Statement kDropOrphans{
+    "DELETE FROM suggestions.book_embedding e WHERE NOT EXISTS "
+    "(SELECT FROM catalogue.published_books b WHERE b.book_id = e.book_id)"};
+
+constexpr postgres::Statement kIndexStatus{
+    "SELECT count(*) AS books, count(e.book_id) AS covered, "
+    " count(*) FILTER (WHERE e.book_revision = b.revision) AS indexed "
+    "FROM catalogue.published_books b "
+    "LEFT JOIN suggestions.book_embedding e ON e.book_id = b.book_id "
+    " AND e.model_revision = $1"};
+
+constexpr postgres::Statement kMostVectors{
+    "SELECT model_revision FROM suggestions.book_embedding GROUP BY model_revision "
+    "ORDER BY count(*) DESC, model_revision = $1 DESC, model_revision LIMIT 1"};
+
+constexpr postgres::Statement kAnchors{
+    "SELECT b.book_id, b.title, b.authors, b.subjects, e.book_id IS NOT NULL AS indexed "
+    "FROM catalogue.published_books b "
+    "LEFT JOIN suggestions.book_embedding e ON e.book_id = b.book_id AND e.model_revision = $1 "
+    "WHERE b.book_id = ANY($2::text[])"};
+
+// For each anchor its nearest, then every distance between those and the anchors. The revision
+// stands in the text, so that the planner may take that model's index.
+// <#> is the negative inner product.
+std::string near_sql(const std::string& model_revision, const char* distance) {
+  check_revision(model_revision);
+  const std::string revision = absl::StrCat("'", model_revision, "'");
+  return absl::StrCat(
+      "WITH anchor AS MATERIALIZED ("
+      " SELECT book_id, embedding FROM suggestions.book_embedding "
+      " WHERE model_revision = ",
+      revision,
+      " AND book_id = ANY($1::text[])), "
+      "near AS MATERIALIZED ("
+      " SELECT DISTINCT n.book_id FROM anchor a CROSS JOIN LATERAL ("
+      "  SELECT e.book_id FROM suggestions.book_embedding e "
+      "  JOIN inventory.published_stock s ON s.book_id = e.book_id "
+      "  WHERE e.model_revision = ",
+      revision, " AND s.free > 0 AND e.book_id <> ALL($2::text[]) ORDER BY ", distance,
+      " LIMIT $3) n) "
+      "SELECT b.book_id, b.title, b.authors, b.subjects, s.free, a.book_id AS anchor_id, "
+      " -(e.embedding <#> a.embedding) AS similarity "
+      "FROM near JOIN suggestions.book_embedding e "
+      " ON e.book_id = near.book_id AND e.model_revision = ",
+      revision,
+      " JOIN catalogue.published_books b ON b.book_id = near.book_id "
+      "JOIN inventory.published_stock s ON s.book_id = near.book_id "
+      "CROSS JOIN anchor a ORDER BY b.book_id, a.book_id");
+}
+
+std::optional<Version> parse_version(const std::string& text) {
+  Version version = {0, 0, 0};
+  const char* at = text.data();
+  const char* end = at + text.size();
+  for (int& part : version) {
+    const auto [next, error] = std::from_chars(at, end, part);
+    if (error != std::errc() || part < 0) return std::nullopt;
+    if (next == end) return version;
+    if (*next != '.') return std::nullopt;
+    at = next + 1;
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+Book read_book(const postgres::Row& row) {
+  return {row.text("book_id"), row.text("title"), row.texts("authors"), row.texts("subjects"), ""};
+}
+
+absl::Status Store::check_pgvector(const std::string& accepted, base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool_.query(kPgvector, {}, deadline));
+  if (rows.empty()) {
+    return absl::FailedPreconditionError("the database has no extension vector: migrate it first");
+  }
+  const std::string here = rows[0].text("extversion");
+  const auto version = parse_version(here);
+  if (version && *version >= kPgvectorMin) return absl::OkStatus();
+  const auto floor = parse_version(accepted);
+  if (version && floor && *version >= *floor) return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      absl::StrCat("pgvector ", here,
+                   " is older than 0.8.6, which fixes lost rows and damaged indexes; install a "
+                   "newer one or start with --accept-pgvector ",
+                   here));
+}
+
+absl::StatusOr<std::vector<Store::Pending>> Store::pending(const std::string& after, size_t limit,
+                                                           base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const auto rows,
+      pool_.query(kPending, {model_revision_, after, static_cast<int64_t>(limit)}, deadline));
+  std::vector<Pending> result;
+  for (const postgres::Row& row : rows) {
+    Pending next{read_book(row), row.int64("revision"), row.text("stored_hash")};
+    next.book.description = row.text("description");
+    result.push_back(std::move(next));
+  }
+  return result;
+}
+
+absl::Status Store::save(std::span<const Embedded> books, base::Deadline deadline) {
+  if (books.empty()) return absl::OkStatus();
+  std::vector<std::string> ids, hashes, vectors;
+  std::vector<int64_t> revisions;
+  for (const Embedded& book : books) {
+    BOOKSTORE_CHECK(book.vector.size() == kWidth, book.vector.size());
+    ids.push_back(book.book_id);
+    revisions.push_back(book.book_revision);
+    hashes.push_back(book.text_hash);
+    vectors.push_back(vector_text(book.vector));
+  }
+  return pool_.query(kSave, {model_revision_, ids, revisions, hashes, vectors}, deadline).status();
+}
+
+absl::Status Store::load(std::span<const Embedded> books, base::Deadline deadline) {
+  std::string data;
+  for (const Embedded& book : books) {
+    BOOKSTORE_CHECK(book.vector.size() == kWidth, book.vector.size());
+    absl::StrAppend(&data, book.book_id, "\t", book.book_revision, "\t", book.text_hash, "\t",
+                    vector_text(book.vector), "\n");
+  }
+  BOOKSTORE_ASSIGN_OR_RETURN(auto lease, pool_.acquire(deadline));
+  BOOKSTORE_RETURN_IF_ERROR(lease->run(kMakeStaging, deadline));
+  BOOKSTORE_ASSIGN_OR_RETURN(auto transaction, postgres::Transaction::begin(*lease, deadline));
+  BOOKSTORE_RETURN_IF_ERROR(lease->copy_in(kCopy, data, deadline));
+  BOOKSTORE_RETURN_IF_ERROR(transaction.query(kSaveStaged, {model_revision_}).status());
+  return transaction.commit();
+}
+
+absl::StatusOr<int64_t> Store::use_model(base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(auto lease, pool_.acquire(deadline));
+  postgres::Batch batch(*lease);
+  batch.add(kUseModel, {model_revision_});
+  const size_t dropped = batch.add(kDropModels, {kModelKept});
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(deadline));
+  if (results[dropped].affected() > 0) {
+    BOOKSTORE_RETURN_IF_ERROR(lease->query(kDropVectors, {}, deadline).status());
+  }
+  return results[dropped].affected();
+}
+
+absl::Status Store::begin_loading(base::Deadline deadline) {
+  return pool_.query(kBeginLoading, {model_revision_, kLoadingMs}, deadline).status();
+}
+
+absl::Status Store::end_loading(base::Deadline deadline) {
+  return pool_.query(kEndLoading, {model_revision_}, deadline).status();
+}
+
+absl::StatusOr<bool> Store::loading(base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool_.query(kLoading, {model_revision_}, deadline));
+  return rows[0].boolean("loading");
+}
+
+absl::Status Store::confirm(std::span<const Unchanged> books, base::Deadline deadline) {
+  if (books.empty()) return absl::OkStatus();
+  std::vector<std::string> ids;
+  std::vector<int64_t> revisions;
+  for (const Unchanged& book : books) {
+    ids.push_back(book.book_id);
+    revisions.push_back(book.book_revision);
+  }
+  return pool_.query(kConfirm, {model_revision_, ids, revisions}, deadline).status();
+}
+
+absl::Status Store::drop_orphans(base::Deadline deadline) {
+  return pool_.query(kDropOrphans, {}, deadline).status();
+}
+
+absl::StatusOr<Store::IndexStatus> Store::index_status(base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(auto lease, pool_.acquire(deadline));
+  postgres::Batch batch(*lease);
+  const size_t status_at = batch.add(kIndexStatus, {model_revision_});
+  const size_t most_at = batch.add(kMostVectors, {model_revision_});
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(deadline));
+  const auto& rows = results[status_at];
+  const auto& most = results[most_at];
+  std::string revision = most.empty() ? model_revision_ : most[0].text("model_revision");
+  BOOKSTORE_ASSIGN_OR_RETURN(const bool usable, VectorIndex::usable(*lease, revision, deadline));
+  {
+    const std::lock_guard lock(mutex_);
+    neighbours_revision_ = std::move(revision);
+    neighbours_indexed_ = usable;
+  }
+  return IndexStatus{static_cast<uint64_t>(rows[0].int64("books")),
+                     static_cast<uint64_t>(rows[0].int64("indexed")),
+                     static_cast<uint64_t>(rows[0].int64("covered"))};
+}
+
+std::string Store::neighbours_revision() const {
+  const std::lock_guard lock(mutex_);
+  return neighbours_revision_;
+}
+
+Store::NearStatement Store::near_statement() const {
+  const std::lock_guard lock(mutex_);
+  const auto [found, is_new] = near_sql_.try_emplace({neighbours_revision_, neighbours_indexed_});
+  if (is_new) {
+    found->second =
+        near_sql(neighbours_revision_,
+                 neighbours_indexed_ ? "e.embedding::halfvec(384) <#> a.embedding::halfvec(384)"
+                                     : "e.embedding <#> a.embedding, e.book_id");
+  }
+  return {neighbours_revision_, neighbours_indexed_, {found->second}};
+}
+
+Store::NearPlaces Store::add_near(postgres::Batch& batch, const NearQuestion& question) const {
+  const auto& all = question.anchors;
+  const std::vector<std::string> anchors(
+      all.begin(), all.begin() + static_cast<ptrdiff_t>(std::min(all.size(), kAnchorsMax)));
+  const NearStatement near = near_statement();
+  NearPlaces places;
+  places.anchors = batch.add(kAnchors, {near.revision, all});
+  if (near.indexed) batch.add(kByIndex, {std::to_string(kEfSearch), kUntilEnough});
+  places.near = batch.add(near.statement,
+                          {anchors, question.excluded, static_cast<int64_t>(question.per_book)});
+  if (near.indexed) batch.add(kAsUsual, {});
+  return places;
+}
+
+Store::Neighbourhood Store::read_near(const std::vector<postgres::Result>& results,
+                                      NearPlaces places) {
+  Neighbourhood result;
+  result.unknown = results[places.anchors].empty();
+  result.unindexed = true;
+  for (const postgres::Row& row : results[places.anchors]) {
+    result.anchors.push_back(read_book(row));
+    result.unindexed = result.unindexed && !row.boolean("indexed");
+  }
+  for (const postgres::Row& row : results[places.near]) {
+    if (result.candidates.empty() || result.candidates.back().book.id != row.text("book_id")) {
+      result.candidates.push_back({read_book(row), row.int64("free"), {}});
+    }
+    result.candidates.back().similarities.emplace_back(row.text("anchor_id"),
+                                                       row.real("similarity"));
+  }
+  return result;
+}
+
+}  // namespace bookstore::suggestions

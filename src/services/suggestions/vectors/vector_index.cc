@@ -1,0 +1,99 @@
+#include "suggestions/vectors/vector_index.h"
+
+#include <algorithm>
+
+#include "absl/strings/str_cat.h"
+#include "base/bytes.h"
+#include "base/check.h"
+#include "base/status.h"
+#include "telemetry/log.h"
+
+namespace bookstore::suggestions {
+namespace {
+
+constexpr char kSchema[] = "suggestions.";
+constexpr base::DurationMs kAskMs = 10'000;
+// A vector in half precision with its links, and room to spare.
+constexpr uint64_t kBytesPerVector = 1'400;
+constexpr uint64_t kMemoryMinMb = 64, kMemoryMaxMb = 2'000;
+
+constexpr postgres::Statement kUsable{
+    "SELECT i.indisvalid AND c.opcname = 'halfvec_ip_ops' AS usable, "
+    " EXISTS (SELECT FROM pg_stat_progress_create_index p WHERE p.index_relid = i.indexrelid) "
+    "  AS being_made "
+    "FROM pg_index i JOIN pg_opclass c ON c.oid = i.indclass[0] "
+    "WHERE i.indexrelid = to_regclass($1)"};
+
+std::string name_of(const std::string& model_revision) {
+  return absl::StrCat("book_near_", absl::Hex(base::hash64(model_revision), absl::kZeroPad16));
+}
+
+}  // namespace
+
+void check_revision(const std::string& model_revision) {
+  const auto plain = [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.' ||
+           c == '_' || c == ':' || c == '-' || c == '+' || c == '/';
+  };
+  BOOKSTORE_CHECK(!model_revision.empty() && model_revision.size() <= 200 &&
+                      std::all_of(model_revision.begin(), model_revision.end(), plain),
+                  model_revision);
+}
+
+VectorIndex::VectorIndex(std::string conninfo, std::string model_revision, const base::Clock& clock)
+    : conninfo_(std::move(conninfo)),
+      model_revision_(std::move(model_revision)),
+      name_(name_of(model_revision_)),
+      clock_(clock) {}
+
+absl::StatusOr<bool> VectorIndex::usable() const {
+  const auto deadline = base::Deadline::after(clock_, kAskMs);
+  BOOKSTORE_ASSIGN_OR_RETURN(auto session, postgres::Connection::open(conninfo_, clock_, deadline));
+  return usable(*session, model_revision_, deadline);
+}
+
+absl::StatusOr<bool> VectorIndex::usable(postgres::Connection& connection,
+                                         const std::string& model_revision,
+                                         base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const auto rows, connection.query(kUsable, {kSchema + name_of(model_revision)}, deadline));
+  return !rows.empty() && rows[0].boolean("usable");
+}
+
+absl::Status VectorIndex::build(uint64_t vectors, int workers) const {
+  const auto deadline = base::Deadline::after(clock_, kBuildMs);
+  BOOKSTORE_ASSIGN_OR_RETURN(auto session, postgres::Connection::open(conninfo_, clock_, deadline));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, session->query(kUsable, {kSchema + name_}, deadline));
+  if (!rows.empty() && (rows[0].boolean("usable") || rows[0].boolean("being_made")))
+    return absl::OkStatus();
+  const uint64_t memory_mb =
+      std::clamp(vectors * kBytesPerVector >> 20, kMemoryMinMb, kMemoryMaxMb);
+  BOOKSTORE_RETURN_IF_ERROR(session->run(
+      absl::StrCat("SET statement_timeout = 0; SET maintenance_work_mem = '", memory_mb, "MB'"),
+      deadline));
+  const base::SteadyMs started_ms = clock_.steady_ms();
+  absl::Status made;
+  for (const int tried : {workers, 0}) {
+    // One that was cut short is left over and of no use.
+    BOOKSTORE_RETURN_IF_ERROR(session->run(
+        absl::StrCat("DROP INDEX CONCURRENTLY IF EXISTS suggestions.", name_), deadline));
+    BOOKSTORE_RETURN_IF_ERROR(
+        session->run(absl::StrCat("SET max_parallel_maintenance_workers = ", tried), deadline));
+    made = session->run(absl::StrCat("CREATE INDEX CONCURRENTLY ", name_,
+                                     " ON suggestions.book_embedding USING hnsw "
+                                     "((embedding::halfvec(384)) halfvec_ip_ops) WITH (m = ",
+                                     kLinks, ", ef_construction = ", kEfConstruction,
+                                     ") WHERE model_revision = '", model_revision_, "'"),
+                        deadline);
+    if (made.ok() || made.code() != absl::StatusCode::kResourceExhausted) break;
+  }
+  if (made.ok()) {
+    telemetry::log(telemetry::Level::kInfo, "vector_index_made",
+                   {{"name", name_},
+                    {"vectors", std::to_string(vectors)},
+                    {"ms", std::to_string(clock_.steady_ms() - started_ms)}});
+  }
+  return base::annotate(made, "the vectors' index");
+}
+
+}  // namespace bookstore::suggestions

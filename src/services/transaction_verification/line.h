@@ -1,0 +1,36 @@
+#pragma once
+
+#include <string_view>
+
+#include "base/text/utf8.h"
+#include "transaction_verification/field_error.h"
+#include "transaction_verification/text.h"
+
+namespace bookstore::transaction_verification {
+
+inline constexpr size_t kLineCharactersMax = 200;
+
+// The three ways in which a line of text can be wrong.
+struct LineErrors {
+  FieldError required;
+  FieldError too_long;
+  FieldError invalid;
+};
+constexpr LineErrors line_errors(std::string_view pointer, std::string_view needed) {
+  return {{pointer, "required", needed},
+          {pointer, "too_long", "At most 200 characters."},
+          {pointer, "invalid", "Control characters are not allowed."}};
+}
+
+inline void check_line(const LineErrors& wrong, std::string_view text, bool required,
+                       FieldErrors& errors) {
+  if (blank(text)) {
+    if (required) errors.push_back(wrong.required);
+  } else if (base::utf8::count(text) > kLineCharactersMax) {
+    errors.push_back(wrong.too_long);
+  } else if (has_control_characters(text)) {
+    errors.push_back(wrong.invalid);
+  }
+}
+
+}  // namespace bookstore::transaction_verification

@@ -1,0 +1,143 @@
+#include "cli/audit/causality_check.h"
+
+#include <chrono>
+#include <cstdio>
+#include <deque>
+#include <thread>
+
+#include "base/file.h"
+#include "base/status.h"
+#include "causality/required_order.h"
+#include "causality/shiviz.h"
+#include "http/client.h"
+#include "json/json.h"
+#include "terminal/console.h"
+
+namespace bookstore::cli {
+namespace {
+
+constexpr base::DurationMs kTimelineRequestMs = 5'000;
+constexpr base::DurationMs kAgainMs = 200;  // between looks at those that are not complete
+// After an order's clean-up, until every process has stored what it had left to tell.
+constexpr base::DurationMs kStoredMs = 2'000;
+constexpr size_t kProblemsMax = 50;
+
+// An order whose timeline is not complete.
+struct Waiting {
+  std::string order_id;
+  base::SteadyMs cleaned_up_ms = 0;  // when it was first seen to be; 0: not yet
+};
+
+absl::StatusOr<std::string> read_timeline(http::Client& client, const std::string& order_id,
+                                          const std::string& query, const base::Clock& clock) {
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const http::Response response,
+      client.request("GET", "/v1/orders/" + order_id + "/timeline" + query, {}, "",
+                     base::Deadline::after(clock, kTimelineRequestMs)));
+  if (response.status == 200) return response.body;
+  return absl::UnavailableError("the timeline of " + order_id + " is answered with " +
+                                std::to_string(response.status));
+}
+
+// Nobody has anything to add: what is missing now was lost with a process.
+bool is_final(http::Client& client, Waiting& order, const base::Clock& clock) {
+  const base::SteadyMs now_ms = clock.steady_ms();
+  if (order.cleaned_up_ms != 0) return now_ms - order.cleaned_up_ms >= kStoredMs;
+  const auto text = read_timeline(client, order.order_id, "", clock);
+  if (!text.ok()) return false;
+  const auto timeline = json::parse(*text, {.bytes_max = text->size()});
+  if (timeline.ok() && timeline->at("cleaned_up").as_bool()) order.cleaned_up_ms = now_ms;
+  return false;
+}
+
+// What one log says; empty text: nothing is wrong.
+std::string judge(const causality::ShivizLog& log, bool& complete) {
+  complete = false;
+  if (!log.problems.empty()) return log.problems.front();
+  // No event at all: none is stored yet. Nothing would be wrong with such a timeline, and nothing
+  // shown.
+  complete = log.executions.at(0).comments.empty() && !log.executions[0].events.empty();
+  if (!complete) return "";
+  const auto broken = causality::broken_order(log.executions[0].events);
+  return broken.empty() ? "" : broken.front();
+}
+
+std::string without_header(const std::string& log) {
+  const size_t first = log.find('\n');
+  const size_t second = first == std::string::npos ? first : log.find('\n', first + 1);
+  return second == std::string::npos ? "" : log.substr(second + 1);
+}
+
+}  // namespace
+
+absl::StatusOr<CausalityReport> check_causality(const platform::Address& orchestrator,
+                                                const std::vector<std::string>& order_ids,
+                                                const std::filesystem::path& export_to,
+                                                const base::Clock& clock, base::Deadline deadline) {
+  http::Client client(orchestrator.host, orchestrator.port, clock);
+  CausalityReport report;
+  report.orders = order_ids.size();
+  std::string exported = causality::shiviz_header();
+  std::deque<Waiting> waiting;
+  for (const std::string& order_id : order_ids) waiting.push_back({order_id});
+  size_t in_a_row = 0;  // that were not complete
+  while (!waiting.empty()) {
+    Waiting order = std::move(waiting.front());
+    waiting.pop_front();
+    const auto text = read_timeline(client, order.order_id, "?format=shiviz", clock);
+    const bool last_look = deadline.passed(clock);
+    if (!text.ok() && last_look) return text.status();
+    bool complete = false;
+    causality::ShivizLog log;
+    std::string problem;
+    if (text.ok()) {
+      log = causality::read_shiviz(*text);
+      problem = judge(log, complete);
+    }
+    if (!complete && problem.empty() && !last_look && !is_final(client, order, clock)) {
+      waiting.push_back(std::move(order));
+      if (++in_a_row < waiting.size()) continue;
+      in_a_row = 0;
+      std::this_thread::sleep_for(std::chrono::milliseconds(kAgainMs));
+      continue;
+    }
+    in_a_row = 0;
+    if (!problem.empty() && report.problems.size() < kProblemsMax) {
+      report.problems.push_back(order.order_id + ": " + problem);
+    }
+    ++(complete ? report.complete : report.incomplete);
+    if (!log.executions.empty()) report.events += log.executions[0].events.size();
+    if (!export_to.empty()) exported += without_header(*text);
+  }
+  if (!export_to.empty()) BOOKSTORE_RETURN_IF_ERROR(base::write_file(export_to, exported));
+  return report;
+}
+
+std::string causality_sentence(const CausalityReport& report) {
+  std::string text =
+      std::to_string(report.orders) + " orders, " + std::to_string(report.events) + " events: ";
+  text += report.sound() ? "causality holds" : std::to_string(report.problems.size()) + " problems";
+  if (report.incomplete > 0) {
+    text += "; " + std::to_string(report.incomplete) + " have events missing";
+  }
+  return text;
+}
+
+int check_shiviz_file(const std::filesystem::path& file) {
+  const auto text = base::read_file(file);
+  if (!text.ok()) return terminal::fail(text.status());
+  const causality::ShivizLog log = causality::read_shiviz(*text);
+  size_t events = 0, commented = 0;
+  for (const auto& execution : log.executions) {
+    events += execution.events.size();
+    commented += execution.comments.empty() ? 0 : 1;
+  }
+  for (const std::string& problem : log.problems) {
+    std::fprintf(stderr, "%s: %s\n", file.c_str(), problem.c_str());
+  }
+  std::printf("%zu executions, %zu events, %zu with a comment: %s\n", log.executions.size(), events,
+              commented, log.problems.empty() ? "sound" : "NOT SOUND");
+  return log.problems.empty() ? 0 : 2;
+}
+
+}  // namespace bookstore::cli

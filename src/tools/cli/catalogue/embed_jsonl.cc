@@ -1,0 +1,145 @@
+#include "cli/catalogue/embed_jsonl.h"
+
+#include <unistd.h>
+
+#include <cerrno>
+#include <charconv>
+#include <cmath>
+
+#include "absl/strings/str_cat.h"
+#include "base/status.h"
+#include "json/json.h"
+
+namespace bookstore::cli {
+namespace {
+
+constexpr size_t kReadBytes = 1 << 18;
+// Texts that are embedded together: a few seconds of work on one core at most.
+constexpr size_t kBatchTexts = 256;
+
+template <class Number>
+void append_numbers(std::string& out, const std::vector<Number>& numbers) {
+  char digits[32];
+  for (size_t i = 0; i < numbers.size(); ++i) {
+    if (i > 0) out += ',';
+    out.append(digits, std::to_chars(digits, digits + sizeof digits, numbers[i]).ptr);
+  }
+}
+
+absl::Status write_all(int out, std::string_view text) {
+  while (!text.empty()) {
+    const ssize_t written = ::write(out, text.data(), text.size());
+    if (written < 0 && errno == EINTR) continue;
+    if (written < 0) return absl::ErrnoToStatus(errno, "cannot write the vectors");
+    text.remove_prefix(static_cast<size_t>(written));
+  }
+  return absl::OkStatus();
+}
+
+// Lines of what has been read, embedded batch by batch.
+class LineEmbedder {
+ public:
+  LineEmbedder(int out, const EmbedTexts& embed, const std::function<void(uint64_t)>& done)
+      : out_(out), embed_(embed), done_(done) {}
+
+  absl::Status take(std::string_view bytes) {
+    for (;;) {
+      const size_t end = bytes.find('\n');
+      rest_.append(bytes.substr(0, end));
+      if (rest_.size() > kEmbedLineBytesMax) {
+        BOOKSTORE_RETURN_IF_ERROR(flush());
+        return at_line(
+            absl::InvalidArgumentError(absl::StrCat("longer than ", kEmbedLineBytesMax, " bytes")));
+      }
+      if (end == bytes.npos) return absl::OkStatus();
+      bytes.remove_prefix(end + 1);
+      BOOKSTORE_RETURN_IF_ERROR(end_line());
+    }
+  }
+
+  absl::Status finish() {
+    if (!rest_.empty()) BOOKSTORE_RETURN_IF_ERROR(end_line());
+    return flush();
+  }
+
+  absl::Status flush() {
+    if (texts_.empty()) return absl::OkStatus();
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto embedded, embed_(texts_));
+    std::string text;
+    for (const EmbeddedText& one : embedded) {
+      BOOKSTORE_ASSIGN_OR_RETURN(const std::string line, format_embedded(one));
+      text += line;
+    }
+    texts_.clear();
+    BOOKSTORE_RETURN_IF_ERROR(write_all(out_, text));
+    done_(lines_);
+    return absl::OkStatus();
+  }
+
+ private:
+  absl::Status end_line() {
+    auto text = parse_embed_line(rest_);
+    if (!text.ok()) {
+      BOOKSTORE_RETURN_IF_ERROR(flush());
+      return at_line(text.status());
+    }
+    ++lines_;
+    rest_.clear();
+    texts_.push_back(std::move(*text));
+    return texts_.size() < kBatchTexts ? absl::OkStatus() : flush();
+  }
+
+  absl::Status at_line(const absl::Status& status) const {
+    return base::annotate(status, absl::StrCat("line ", lines_ + 1));
+  }
+
+  const int out_;
+  const EmbedTexts& embed_;
+  const std::function<void(uint64_t)>& done_;
+  std::string rest_;  // of a line whose end has not been read
+  std::vector<std::string> texts_;
+  uint64_t lines_ = 0;  // taken, good ones
+};
+
+}  // namespace
+
+absl::StatusOr<std::string> format_embedded(const EmbeddedText& text) {
+  for (const float number : text.embedding) {
+    if (!std::isfinite(number)) {
+      return absl::InternalError("the model gives numbers that are not finite");
+    }
+  }
+  std::string line = "{\"ids\":[";
+  append_numbers(line, text.ids);
+  line += "],\"embedding\":[";
+  append_numbers(line, text.embedding);
+  return line + "]}\n";
+}
+
+absl::StatusOr<std::string> parse_embed_line(std::string_view line) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto value,
+                             json::parse(line, {.bytes_max = kEmbedLineBytesMax}));
+  const json::Object* object = value.if_object();
+  const json::Value* text = object == nullptr ? nullptr : object->if_contains("text");
+  if (text == nullptr || !text->is_string()) {
+    return absl::InvalidArgumentError("not an object with a string \"text\"");
+  }
+  return std::string(text->get_string());
+}
+
+absl::Status embed_lines(int in, int out, const EmbedTexts& embed,
+                         const std::function<void(uint64_t)>& done) {
+  LineEmbedder embedder(out, embed, done);
+  std::string buffer(kReadBytes, '\0');
+  for (;;) {
+    const ssize_t got = ::read(in, buffer.data(), buffer.size());
+    if (got < 0 && errno == EINTR) continue;
+    if (got < 0) return absl::ErrnoToStatus(errno, "cannot read the texts");
+    if (got == 0) return embedder.finish();
+    BOOKSTORE_RETURN_IF_ERROR(
+        embedder.take(std::string_view(buffer.data(), static_cast<size_t>(got))));
+    BOOKSTORE_RETURN_IF_ERROR(embedder.flush());
+  }
+}
+
+}  // namespace bookstore::cli

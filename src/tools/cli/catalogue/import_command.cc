@@ -1,0 +1,177 @@
+#include <sys/stat.h>
+
+#include <algorithm>
+
+#include "absl/strings/str_join.h"
+#include "base/file.h"
+#include "base/status.h"
+#include "catalogue/import/import.h"
+#include "catalogue/import/text_encoding.h"
+#include "catalogue/price.h"
+#include "cli/commands.h"
+#include "suggestions/vectors/vector_loader.h"
+#include "terminal/console.h"
+#include "terminal/local_time.h"
+
+namespace bookstore::cli {
+namespace {
+
+// "100000 vectors computed in 9 min 10 s (182/s), 340 were there; their index in 40 s"
+std::string to_sentence(const suggestions::LoadedVectors& loaded) {
+  std::string text = std::to_string(loaded.computed) + " vectors computed";
+  if (loaded.computed > 0) {
+    const auto per_s = loaded.computed * 1'000 /
+                       static_cast<uint64_t>(std::max<base::DurationMs>(1, loaded.computed_ms));
+    text += " in " + terminal::format_duration(loaded.computed_ms) + " (" + std::to_string(per_s) +
+            "/s)";
+  }
+  text += ", " + std::to_string(loaded.kept) + " were there";
+  if (loaded.indexed) text += "; index in " + terminal::format_duration(loaded.index_ms);
+  return text;
+}
+
+// More are counted, not listed.
+constexpr size_t kShownMax = 50;
+// A file's time is that of the kernel's last tick: a sale just before it was written is no later.
+constexpr base::DurationMs kTickMs = 10;
+
+// What its owner should know, and what is no part of the report.
+void note(const std::string& sentence) {
+  std::fprintf(stderr, "%s\n", sentence.c_str());
+}
+
+// The first lines of a list, and how many more there are.
+template <class Item, class ToLine>
+void list(const std::vector<Item>& items, terminal::Console& console, ToLine to_line) {
+  const size_t shown = std::min(items.size(), kShownMax);
+  for (size_t i = 0; i < shown; ++i) console.line(to_line(items[i]));
+  if (items.size() > shown)
+    console.line("and " + std::to_string(items.size() - shown) + " more like these");
+}
+
+void tell(const catalogue::ImportReport& report, const ImportOptions& options,
+          base::WallMs counted_at_ms, terminal::Console& console) {
+  if (options.check) {
+    list(report.changes, console, [](const std::string& change) { return change; });
+    list(report.recounts, console, [](const catalogue::Recount& book) {
+      return book.book_id + ": " + std::to_string(book.free_before) + " for sale now, " +
+             std::to_string(book.free_after) + " after this count";
+    });
+  }
+  list(report.bad, console, [&](const catalogue::BadLine& bad) {
+    return options.file.string() + ":" + std::to_string(bad.line) + ": " + bad.reason +
+           (bad.book.empty() ? "" : " (" + bad.book + ")");
+  });
+  if (!report.recounts.empty()) {
+    const size_t books = report.recounts.size();
+    console.line(std::to_string(books) + (books == 1 ? " book" : " books") +
+                 " recounted, less what was sold since " +
+                 terminal::format_local_time(counted_at_ms) +
+                 (options.counted_at.empty() ? ", when the file was written (--counted-at)" : ""));
+  }
+  if (report.counted_since > 0) {
+    console.line(std::to_string(report.counted_since) +
+                 (report.counted_since == 1 ? " book keeps its" : " books keep their") +
+                 " newer count of the shelf (--recount takes this one all the same)");
+  }
+  if (report.as_before > 0) {
+    console.line(
+        std::to_string(report.as_before) + (report.as_before == 1 ? " book has" : " books have") +
+        " the number of the last table, so what was sold since stays sold (--recount takes it "
+        "as a new count)");
+  }
+  if (report.removed > 0) {
+    console.line(
+        std::to_string(report.removed) + (report.removed == 1 ? " book" : " books") +
+        " that the table lacks: " + (options.check ? "no longer sold then" : "no longer sold"));
+  } else if (options.only && !report.bad.empty()) {
+    console.line("--only removed nothing, because lines were refused that may be books to keep");
+  }
+  if (report.covers > 0 && !options.check) {
+    console.line(std::to_string(report.covers) + (report.covers == 1 ? " cover" : " covers") +
+                 " to fetch: the running shop does it in the background; './bookstore logs' has a "
+                 "line cover_refused for each that it cannot use");
+  }
+  console.line(std::to_string(report.inserted) + " new, " + std::to_string(report.changed) +
+               " changed, " + std::to_string(report.unchanged) + " described as before, " +
+               std::to_string(report.bad.size()) + " refused" +
+               (options.check ? "; only a check: nothing was changed" : ""));
+}
+
+absl::StatusOr<base::WallMs> time_of_count(const ImportOptions& options, const base::Clock& clock) {
+  if (options.counted_at.empty()) {
+    struct stat file {};
+    if (stat(options.file.c_str(), &file) != 0) return clock.wall_ms();
+    return base::WallMs{file.st_mtim.tv_sec} * 1'000 + file.st_mtim.tv_nsec / 1'000'000 + kTickMs;
+  }
+  const auto time_ms = terminal::read_local_time(options.counted_at);
+  if (!time_ms)
+    return absl::InvalidArgumentError("--counted-at is a time such as '2026-03-14 18:00'");
+  if (*time_ms > clock.wall_ms())
+    return absl::InvalidArgumentError("--counted-at " + options.counted_at + " has not come yet");
+  return *time_ms;
+}
+
+// Where the books go, and how the vectors are computed there. Of a database that was named only the
+// caller knows the latter.
+absl::StatusOr<platform::Endpoints> target(const ImportOptions& options) {
+  platform::Endpoints target;
+  target.database = options.database;
+  if (options.database.empty()) {
+    BOOKSTORE_ASSIGN_OR_RETURN(target,
+                               platform::running_endpoints(platform::StateDir(options.state)));
+  }
+  if (!options.precision.empty()) target.precision = options.precision;
+  return target;
+}
+
+}  // namespace
+
+int import_file(const ImportOptions& options) {
+  const base::SystemClock clock;
+  const std::string file = options.file.string();
+  auto bytes = base::read_file(options.file, /*max_bytes=*/size_t{4} << 30);
+  if (!bytes.ok()) return terminal::fail(bytes.status());
+  const catalogue::DecodedText decoded = catalogue::decode_text(*std::move(bytes));
+  if (!decoded.error.empty()) return terminal::fail(file + ": " + decoded.error);
+  if (!decoded.remark.empty()) note(file + ": " + decoded.remark);
+  const auto counted_at_ms = time_of_count(options, clock);
+  if (!counted_at_ms.ok()) return terminal::fail(counted_at_ms.status());
+  const auto currency = catalogue::read_currency(options.currency);
+  if (!options.currency.empty() && !currency)
+    return terminal::fail("--currency is a code of ISO 4217 such as EUR");
+  const auto platform = target(options);
+  if (!platform.ok()) return terminal::fail(platform.status());
+  postgres::Pool pool({.conninfo = platform->database, .connections_max = 2}, clock);
+  terminal::Console console(stdout);
+  const auto show = [&console](const base::Progress& progress) { console.progress(progress); };
+  std::unique_ptr<suggestions::VectorLoader> vectors;
+  if (!options.model.empty() && !options.check) {
+    auto loader = suggestions::VectorLoader::open(
+        {.folder = options.model, .own = options.own_model, .precision = platform->precision},
+        platform->database, pool);
+    if (!loader.ok()) return terminal::fail(loader.status());
+    vectors = *std::move(loader);
+  }
+  const auto report = catalogue::import_csv(decoded.text, pool, clock, show,
+                                            {.counted_at_ms = *counted_at_ms,
+                                             .recount = options.recount,
+                                             .check = options.check,
+                                             .only = options.only,
+                                             .currency = currency.value_or("")});
+  if (!report.ok()) return terminal::fail(file + ": " + base::str(report.status().message()));
+  if (!report->ignored.empty())
+    note(file + ": columns not read: " + absl::StrJoin(report->ignored, ", "));
+  absl::Status computed;
+  if (vectors != nullptr) {
+    const auto loaded = vectors->run(show);
+    console.end_progress();
+    if (loaded.ok()) console.line(to_sentence(*loaded));
+    computed = loaded.status();
+  }
+  tell(*report, options, *counted_at_ms, console);
+  if (!computed.ok()) return terminal::fail(computed);
+  return report->bad.empty() ? 0 : 1;
+}
+
+}  // namespace bookstore::cli

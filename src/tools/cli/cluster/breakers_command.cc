@@ -1,0 +1,160 @@
+#include "cli/cluster/breakers_command.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cstdio>
+#include <set>
+#include <span>
+#include <thread>
+
+#include "base/status.h"
+#include "cli/cluster/breaker_text.h"
+#include "cli/demo/shop_client.h"
+#include "cli/errors.h"
+#include "http/message.h"
+#include "terminal/console.h"
+
+namespace bookstore::cli {
+namespace {
+
+constexpr base::DurationMs kFollowMs = 2'000;  // each reads the operators' words twice a second
+constexpr std::chrono::milliseconds kAskAgain{50};
+
+struct Orchestrators {
+  std::vector<AdminClient> answering;
+  bool all = true;
+};
+
+// Complains of each that does not answer.
+absl::StatusOr<Orchestrators> open_orchestrators(const CtlOptions& options,
+                                                 const base::Clock& clock) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto targets, find_admins(options.admin));
+  Orchestrators found;
+  for (const AdminTarget& target : targets) {
+    BOOKSTORE_ASSIGN_OR_RETURN(AdminClient client, AdminClient::open(target, clock));
+    if (targets.size() == 1 || answers(target, clock)) {
+      found.answering.push_back(std::move(client));
+    } else {
+      found.all = false;
+      complain("orchestrator " + client.where() + " does not answer", kCtlUnreachable);
+    }
+  }
+  return found;
+}
+
+// `policy` is an answer of /admin/v1/policy.
+std::string word_about(const std::string& breaker, const json::Value& policy) {
+  for (const json::Value& forced : policy.at("forced").as_array()) {
+    if (breaker_name(forced) == breaker) return text_at(forced, "/mode");
+  }
+  return "automatic";
+}
+
+bool comes_to_follow(AdminClient& client, const std::string& breaker, const std::string& mode,
+                     const base::Clock& clock) {
+  const auto deadline = base::Deadline::after(clock, kFollowMs);
+  for (; !deadline.passed(clock); std::this_thread::sleep_for(kAskAgain)) {
+    const auto reply = client.get("/policy");
+    if (reply.ok() && reply->ok() && word_about(breaker, reply->body) == mode) return true;
+  }
+  return false;
+}
+
+// A script goes on when it hears 0, so that is said only when things are as they were asked for.
+int judge_word(const std::string& breaker, const std::string& mode, const AdminReply& reply) {
+  if (reply.status == 202) {
+    return complain(breaker +
+                        ": stored, and not yet in force: the leading executor has not confirmed "
+                        "it, or calls from before may still be carried out. "
+                        "Say it again to wait once more; './bookstore cluster why' says who is "
+                        "missing or hangs",
+                    kCtlUnreachable);
+  }
+  const std::string by_file =
+      text_at(reply.body, ("/policy/calls/" + breaker + "/breaker/mode").c_str());
+  if (mode != "automatic" || by_file.empty() || by_file == mode) return kCtlDone;
+  return complain(breaker + " is still " + by_file +
+                      ", by its `mode` in the failure policy's file; "
+                      "'./bookstore status' names the file",
+                  kCtlRefused);
+}
+
+void print_breakers(const json::Array& breakers) {
+  terminal::Console console(stdout);
+  std::vector<std::vector<terminal::Cell>> rows;
+  std::set<std::string> remarks;
+  for (const json::Value& breaker : breakers) {
+    rows.push_back(breaker_row(breaker));
+    remarks.insert(breaker_remark(breaker));
+  }
+  remarks.erase("");
+  console.table(breaker_header(), rows);
+  for (const std::string& remark : remarks) console.line(remark);
+}
+
+// `only`: the breaker of that name; empty: all.
+int show_breakers(const CtlOptions& options, AdminClient& client, const std::string& only) {
+  const auto reply = client.get("/breakers");
+  if (!reply.ok()) return complain(reply.status());
+  if (!reply->ok()) return complain_about(reply->body, reply->status);
+  json::Array breakers;
+  for (const json::Value& breaker : reply->body.at("items").as_array()) {
+    if (only.empty() || breaker_name(breaker) == only) breakers.push_back(breaker);
+  }
+  if (options.as_json) {
+    std::puts(
+        json::write(json::Object{{"orchestrator", client.where()}, {"items", breakers}}).c_str());
+  } else if (breakers.empty()) {
+    std::printf("%s has had no call yet, and judges by itself\n", only.c_str());
+  } else {
+    print_breakers(breakers);
+  }
+  return kCtlDone;
+}
+
+}  // namespace
+
+int breakers_list(const CtlOptions& options) {
+  const base::SystemClock clock;
+  auto found = open_orchestrators(options, clock);
+  if (!found.ok()) return complain(found.status());
+  int exit_code = found->all ? kCtlDone : kCtlUnreachable;
+  for (AdminClient& client : found->answering) {
+    if ((found->answering.size() > 1 || !found->all) && !options.as_json)
+      std::printf("orchestrator %s\n", client.where().c_str());
+    exit_code = std::max(exit_code, show_breakers(options, client, ""));
+  }
+  return exit_code;
+}
+
+int breakers_set(const CtlOptions& options, const std::string& breaker, const std::string& mode,
+                 const std::string& reason) {
+  const size_t slash = breaker.find('/');
+  if (slash == std::string::npos || slash == 0 || slash + 1 == breaker.size())
+    return complain(
+        "a breaker is named SERVICE/WORK, such as fraud/checkout; 'bookstorectl breakers' lists "
+        "them",
+        kCtlUsage);
+  const std::string path = "/breakers/" + http::percent_encode(breaker.substr(0, slash)) + "/" +
+                           http::percent_encode(breaker.substr(slash + 1)) + "/" + mode;
+  json::Object said{{"by", options.by}};
+  if (!reason.empty()) said["reason"] = reason;
+  const base::SystemClock clock;
+  auto found = open_orchestrators(options, clock);
+  if (!found.ok()) return complain(found.status());
+  if (found->answering.empty()) return kCtlUnreachable;
+  AdminClient& first = found->answering.front();  // any one tells all
+  const auto reply = first.post(path, said, "");
+  if (!reply.ok()) return complain(reply.status());
+  if (!reply->ok()) return complain_about(reply->body, reply->status);
+  for (AdminClient& other : std::span(found->answering).subspan(1)) {
+    if (!comes_to_follow(other, breaker, mode, clock))
+      return complain(
+          breaker + ": stored, and orchestrator " + other.where() + " does not follow yet",
+          kCtlUnreachable);
+  }
+  const int shown = show_breakers(options, first, breaker);
+  return std::max(shown, judge_word(breaker, mode, *reply));
+}
+
+}  // namespace bookstore::cli

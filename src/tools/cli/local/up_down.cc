@@ -1,0 +1,97 @@
+#include <poll.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <csignal>
+#include <memory>
+
+#include "base/status.h"
+#include "cli/commands.h"
+#include "cli/demo/fault_server.h"
+#include "platform/os/procfs.h"
+#include "platform/supervisor/daemonize.h"
+
+namespace bookstore::cli {
+namespace {
+
+// Longer than the graces of all groups of services and of the database together.
+constexpr int kDownMs = 90'000;
+constexpr base::DurationMs kAskOwnerMs = 1'000;
+
+absl::StatusOr<std::optional<platform::Detached>> leave_terminal(bool detach,
+                                                                 platform::StopSignal& stop) {
+  if (!detach) return std::nullopt;
+  BOOKSTORE_ASSIGN_OR_RETURN(platform::Detached detached, platform::Detached::leave_terminal(stop));
+  return std::optional<platform::Detached>(std::move(detached));
+}
+
+// Until somebody stops the platform, or the process that wanted it has ended.
+void wait_for_end(pid_t owner, platform::StopSignal& stop) {
+  const platform::Fd process(owner == 0 ? -1 : static_cast<int>(syscall(SYS_pidfd_open, owner, 0)));
+  while (!stop.wait_ms(kAskOwnerMs)) {
+    if (owner == 0) continue;
+    pollfd event{process.get(), POLLIN, 0};
+    if (!process.open() || poll(&event, 1, 0) == 1) return;
+  }
+}
+
+}  // namespace
+
+int up(platform::PlatformOptions options, bool detach) {
+  platform::StopSignal stop;
+  std::unique_ptr<PlayDoor> play;
+  options.open_play = [&play](platform::Playground& playground,
+                              const platform::Endpoints& endpoints) -> absl::StatusOr<std::string> {
+    BOOKSTORE_ASSIGN_OR_RETURN(play, PlayDoor::open(playground, endpoints));
+    return play->address();
+  };
+  auto detached = leave_terminal(detach, stop);
+  if (!detached.ok()) return terminal::fail(detached.status());
+  terminal::Console console(stdout);
+  platform::Platform platform(options, console, stop);
+  if (const absl::Status started = platform.start(); !started.ok()) {
+    play.reset();
+    platform.stop();
+    console.end_progress();
+    return terminal::fail(started);
+  }
+  platform.introduce();
+  if (detached->has_value()) {
+    (*detached)->ready(platform::StateDir(options.state).logs() / "supervisor.log");
+  } else {
+    console.line("Ctrl-C stops everything; here is what the services say:");
+    platform.show_logs();
+  }
+  wait_for_end(options.owner, stop);
+  if (!detached->has_value()) console.line("stopping");
+  play.reset();
+  platform.stop();
+  return 0;
+}
+
+int down(const std::filesystem::path& path) {
+  const platform::StateDir state(path);
+  const std::optional<pid_t> pid = platform::running_supervisor(state);
+  terminal::Console console(stdout);
+  if (!pid.has_value()) {
+    console.line("no platform runs in " + state.path().string());
+    return 0;
+  }
+  // The lock of a folder that a container shares names a process by the container's numbers.
+  if (!platform::name_of_process(*pid).starts_with("bookstore"))
+    return terminal::fail("the platform in " + state.path().string() +
+                          " runs where this shell does not see it: in another container?");
+  const platform::Fd process(static_cast<int>(syscall(SYS_pidfd_open, *pid, 0)));
+  if (kill(*pid, SIGTERM) != 0 && errno == EPERM)
+    return terminal::fail("the platform belongs to another user (process " + std::to_string(*pid) +
+                          ")");
+  pollfd event{process.get(), POLLIN, 0};
+  if (process.open() && poll(&event, 1, kDownMs) == 0)
+    return terminal::fail("process " + std::to_string(*pid) +
+                          " does not stop; look at './bookstore logs'");
+  console.line("stopped");
+  return 0;
+}
+
+}  // namespace bookstore::cli

@@ -1,0 +1,238 @@
+#include "cli/orders/order_text.h"
+
+#include <cstdio>
+#include <cstdlib>
+
+#include "base/money.h"
+#include "base/text/utf8.h"
+#include "json/json.h"
+#include "terminal/local_time.h"
+
+namespace bookstore::cli {
+namespace {
+
+// The value at a JSON pointer; null where there is none.
+const json::Value* at(const json::Value& value, const char* pointer) {
+  boost::system::error_code missing;
+  const json::Value* found = value.find_pointer(pointer, missing);
+  return found == nullptr || found->is_null() ? nullptr : found;
+}
+
+// Replaces each control character (C0, DEL and C1) with '?'.
+std::string printable(std::string_view text) {
+  std::string result;
+  while (!text.empty()) {
+    const base::utf8::CodePoint next = base::utf8::decode_first(text);
+    const bool control = next.value < 0x20 || (next.value >= 0x7f && next.value < 0xa0);
+    result += control ? "?" : text.substr(0, next.size);
+    text.remove_prefix(next.size);
+  }
+  return result;
+}
+
+// Texts as they are, lists with commas, anything else as JSON.
+std::string text_of(const json::Value* value) {
+  if (value == nullptr) return "";
+  if (value->is_string()) return printable(value->get_string());
+  if (!value->is_array()) return json::write(*value);
+  std::string text;
+  for (const json::Value& element : value->get_array())
+    text += (text.empty() ? "" : ", ") + text_of(&element);
+  return text;
+}
+
+// On one line, what is empty left out.
+std::string address_of(const json::Value* address) {
+  std::string text;
+  for (const char* line :
+       {"/name", "/line1", "/line2", "/postal_code", "/city", "/region", "/country"}) {
+    const std::string shown = address == nullptr ? "" : text_of(at(*address, line));
+    if (!shown.empty()) text += (text.empty() ? "" : ", ") + shown;
+  }
+  return text;
+}
+
+std::string money_of(const json::Value* money) {
+  if (money == nullptr) return "";
+  const json::Value* minor = at(*money, "/minor");
+  if (minor == nullptr || !minor->is_int64()) return "";
+  const std::string currency = text_of(at(*money, "/currency"));
+  return base::format_amount({currency, minor->get_int64()}) + " " + currency;
+}
+
+std::string number_of(const json::Value* number) {
+  if (number == nullptr || !number->is_number()) return "";
+  char text[32];
+  std::snprintf(text, sizeof text, "%.2f", number->to_number<double>());
+  return text;
+}
+
+// Seconds are enough for people.
+std::string time_of(const json::Value* time) {
+  std::string text = text_of(time);
+  if (const size_t dot = text.find('.'); dot != std::string::npos) text = text.substr(0, dot) + "Z";
+  return text;
+}
+
+// "3 s later", of two members as "2026-12-20T06:36:02.080Z"; empty when one is missing.
+std::string later(const json::Value* from, const json::Value* until) {
+  const auto moment = [](const json::Value* time) {
+    auto at_ms = terminal::read_local_time(time_of(time));
+    const std::string text = text_of(time);
+    if (const size_t dot = text.find('.'); at_ms && dot != std::string::npos)
+      *at_ms += std::atoi(text.substr(dot + 1, 3).c_str());
+    return at_ms;
+  };
+  const auto from_ms = moment(from), until_ms = moment(until);
+  if (!from_ms || !until_ms) return "";
+  return terminal::format_duration(*until_ms - *from_ms) + " later";
+}
+
+// What keeps the order, and what a person can do about it; empty: nothing.
+std::string waiting_sentence(const json::Value& order, const std::string& state) {
+  const std::string id = text_of(at(order, "/id"));
+  if (state == "in_review")
+    return "A person decides, until " + time_of(at(order, "/operator/review/decide_until")) +
+           ": ./bookstore orders review " + id + " --approve (or --decline).";
+  if (state == "needs_attention")
+    return "A person must act: ./bookstore orders show " + id + " says what is possible.";
+  const std::string waits_for = text_of(at(order, "/operator/executor/waits_for"));
+  for (const std::string participant : {"inventory", "payment"}) {
+    const json::Value* const paused =
+        at(order, ("/operator/executor/" + participant + "_paused").c_str());
+    if (paused != nullptr && *paused == true && (state == "accepted" || state == "executing"))
+      return "Orders wait for " + participant +
+             ", which does not answer or is switched off: ./bookstore cluster why says which.";
+  }
+  if (waits_for.empty()) return "";
+  return "It waits for: " + waits_for + ", since " +
+         time_of(at(order, "/operator/executor/since")) + "; it is asked again by itself.";
+}
+
+terminal::Colour colour_of(const std::string& state) {
+  if (state == "completed") return terminal::Colour::kGreen;
+  if (state == "in_review" || state == "needs_attention") return terminal::Colour::kYellow;
+  if (state == "failed" || state == "rejected" || state == "canceled")
+    return terminal::Colour::kRed;
+  return terminal::Colour::kPlain;
+}
+
+}  // namespace
+
+std::string spoken(std::string code) {
+  for (char& c : code) c = c == '_' ? ' ' : c;
+  return code;
+}
+
+std::vector<std::string> order_list_header() {
+  return {"order", "state", "since", "total", "customer", "fraud", "what to know"};
+}
+
+std::vector<terminal::Cell> order_list_row(const json::Value& listed) {
+  const std::string state = text_of(at(listed, "/status"));
+  const std::string until = time_of(at(listed, "/decide_until"));
+  const std::string know =
+      state == "in_review" ? "decide until " + until : text_of(at(listed, "/reason"));
+  return {{text_of(at(listed, "/id"))},
+          {state, colour_of(state)},
+          {time_of(at(listed, "/updated_at"))},
+          {money_of(at(listed, "/total"))},
+          {text_of(at(listed, "/customer_name"))},
+          {number_of(at(listed, "/fraud_score"))},
+          {know}};
+}
+
+std::vector<std::vector<terminal::Cell>> order_rows(const json::Value& order) {
+  std::vector<std::vector<terminal::Cell>> rows;
+  const auto add = [&rows](const char* what, const std::string& how,
+                           terminal::Colour colour = terminal::Colour::kPlain) {
+    if (!how.empty()) rows.push_back({{what, terminal::Colour::kDim}, {how, colour}});
+  };
+  const std::string state = text_of(at(order, "/status"));
+  add("order", text_of(at(order, "/id")), terminal::Colour::kBold);
+  add("state", state, colour_of(state));
+  add("reason", text_of(at(order, "/reason")));
+  add("revision", text_of(at(order, "/version")));
+  add("created", time_of(at(order, "/created_at")));
+  add("changed", time_of(at(order, "/updated_at")));
+  add("total", money_of(at(order, "/totals/grand")));
+  add("payment", text_of(at(order, "/payment/status")));
+  add("card", text_of(at(order, "/payment/brand")) + " " + text_of(at(order, "/payment/last4")));
+  add("shipping", text_of(at(order, "/shipping_class")));
+  add("customer", text_of(at(order, "/operator/customer/name")) + " <" +
+                      text_of(at(order, "/operator/customer/email")) + ">");
+  add("billed to", address_of(at(order, "/operator/billing_address")));
+  add("a gift for", address_of(at(order, "/operator/shipping_address")));
+  add("fraud", text_of(at(order, "/operator/fraud/verdict")));
+  add("fraud score", number_of(at(order, "/operator/fraud/score")));
+  add("fraud reasons", text_of(at(order, "/operator/fraud/reasons")));
+  add("policies", text_of(at(order, "/operator/policies")));
+  add("degraded", text_of(at(order, "/degraded")));
+  add("because", text_of(at(order, "/operator/policy_reason")));
+  add("decide until",
+      state == "in_review" ? time_of(at(order, "/operator/review/decide_until")) : "");
+  add("decided by", text_of(at(order, "/operator/review/decided_by")));
+  add("decided at", time_of(at(order, "/operator/review/decided_at")));
+  add("note", text_of(at(order, "/operator/review/note")));
+  add("attempt", text_of(at(order, "/operator/attempt")));
+  add("executor", text_of(at(order, "/operator/executor/state")));
+  add("executor says", text_of(at(order, "/operator/executor/reason")));
+  add("executor error", text_of(at(order, "/operator/executor/error")), terminal::Colour::kRed);
+  add("decision", text_of(at(order, "/operator/executor/decision")));
+  add("waits for", text_of(at(order, "/operator/executor/waits_for")));
+  add("tries", text_of(at(order, "/operator/executor/tries")));
+  add("you may", text_of(at(order, "/operator/actions")), terminal::Colour::kCyan);
+  return rows;
+}
+
+std::vector<std::string> order_sentences(const json::Value& order) {
+  const std::string state = text_of(at(order, "/status"));
+  const std::string reason = spoken(text_of(at(order, "/reason")));
+  const bool bad_end = colour_of(state) == terminal::Colour::kRed;
+  const bool ended = bad_end || colour_of(state) == terminal::Colour::kGreen;
+  const std::string verb = state == "failed" ? " " : bad_end ? " was " : " is ";
+  std::vector<std::string> sentences{text_of(at(order, "/id")) + verb + spoken(state) +
+                                     (reason.empty() ? "" : ": " + reason) + "."};
+  const std::string end = ended ? later(at(order, "/created_at"), at(order, "/updated_at")) : "";
+  sentences.push_back("It came at " + time_of(at(order, "/created_at")) +
+                      (end.empty() ? "" : " and ended " + end) + ".");
+  if (const std::string waiting = waiting_sentence(order, state); !waiting.empty())
+    sentences.push_back(waiting);
+  if (const std::string policies = text_of(at(order, "/operator/policies")); !policies.empty()) {
+    const std::string why = text_of(at(order, "/operator/policy_reason"));
+    sentences.push_back("Decided by a rule for when a service is away: " + policies +
+                        (why.empty() ? "" : " (" + why + ")") + ".");
+  }
+  return sentences;
+}
+
+std::vector<std::string> order_lines_header() {
+  return {"book", "title", "quantity", "price", "total"};
+}
+
+std::vector<std::vector<terminal::Cell>> order_lines(const json::Value& order) {
+  std::vector<std::vector<terminal::Cell>> rows;
+  const json::Value* lines = at(order, "/lines");
+  if (lines == nullptr || !lines->is_array()) return rows;
+  for (const json::Value& line : lines->get_array()) {
+    rows.push_back({{text_of(at(line, "/book_id"))},
+                    {text_of(at(line, "/title"))},
+                    {text_of(at(line, "/quantity"))},
+                    {money_of(at(line, "/unit_price"))},
+                    {money_of(at(line, "/total"))}});
+  }
+  return rows;
+}
+
+std::string problem_sentence(const json::Value& problem) {
+  std::string sentence = text_of(at(problem, "/title"));
+  if (const json::Value* detail = at(problem, "/detail")) sentence += ": " + text_of(detail);
+  if (const json::Value* errors = at(problem, "/errors");
+      errors != nullptr && errors->is_array() && at(problem, "/detail") == nullptr) {
+    for (const json::Value& error : errors->get_array())
+      sentence += "; " + text_of(at(error, "/pointer")) + " " + text_of(at(error, "/detail"));
+  }
+  return sentence + " (" + text_of(at(problem, "/code")) + ")";
+}
+
+}  // namespace bookstore::cli

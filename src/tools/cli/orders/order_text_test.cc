@@ -1,0 +1,97 @@
+#include "cli/orders/order_text.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "json/json.h"
+
+namespace bookstore::cli {
+namespace {
+
+using ::testing::Contains;
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+using ::testing::Not;
+
+json::Value parse(const char* text) {
+  return json::parse(text).value();
+}
+
+std::string table(const std::vector<std::vector<terminal::Cell>>& rows) {
+  return terminal::format_table({"what", "how"}, rows, false);
+}
+
+TEST(OrderText, AnOrderInReviewSaysUntilWhenAndWhatMayBeDone) {
+  const std::string text = table(order_rows(parse(
+      R"({"id":"ord_1","status":"in_review","version":2,"updated_at":"2026-01-02T03:04:05.678Z",)"
+      R"("totals":{"grand":{"currency":"EUR","minor":10396}},)"
+      R"("operator":{"fraud":{"verdict":"review","score":0.76,"reasons":["a","b"]},)"
+      R"("review":{"decide_until":"2026-01-09T03:04:05Z","decided_by":null},)"
+      R"("executor":null,"actions":["approve","decline"]}})")));
+  for (const char* line : {"103.96 EUR", "0.76", "a, b", "2026-01-02T03:04:05Z", "decide until",
+                           "2026-01-09", "approve, decline"}) {
+    EXPECT_THAT(text, HasSubstr(line));
+  }
+  EXPECT_THAT(text, Not(HasSubstr("decided by"))) << "what is empty is left out";
+}
+
+TEST(OrderText, AGiftSaysWhereItGoes) {
+  const std::string text = table(order_rows(parse(
+      R"({"id":"ord_1","operator":{"billing_address":{"line1":"Quay 7","line2":"","city":"Tartu",)"
+      R"("postal_code":"50090","country":"EE"},"shipping_address":{"name":"Rosa Lind",)"
+      R"("line1":"Rua do Mar 3","city":"Faro","postal_code":"8000-100","country":"PT"}}})")));
+  EXPECT_THAT(text, HasSubstr("Quay 7, 50090, Tartu, EE"));
+  EXPECT_THAT(text, HasSubstr("Rosa Lind, Rua do Mar 3, 8000-100, Faro, PT"));
+}
+
+TEST(OrderText, AnAmountOfCentsHasItsZeros) {
+  const auto row =
+      order_list_row(parse(R"({"id":"ord_1","status":"failed","reason":"out_of_stock",)"
+                           R"("total":{"currency":"EUR","minor":5}})"));
+  EXPECT_EQ(row[3].text, "0.05 EUR");
+  EXPECT_EQ(row[6].text, "out_of_stock");
+}
+
+TEST(OrderText, AmountHasTheDecimalsOfItsCurrency) {
+  const auto total = [](const char* order) { return order_list_row(parse(order))[3].text; };
+  EXPECT_EQ(total(R"({"total":{"currency":"JPY","minor":1200}})"), "1200 JPY");
+  EXPECT_EQ(total(R"({"total":{"currency":"KWD","minor":3500}})"), "3.500 KWD");
+  EXPECT_EQ(total(R"({"total":{"currency":"HUF","minor":499000}})"), "4990.00 HUF");
+}
+
+TEST(OrderText, WhatBecameOfAnOrderIsAFewSentences) {
+  const auto sentences = [](const char* order) { return order_sentences(parse(order)); };
+  EXPECT_THAT(sentences(R"({"id":"ord_1","status":"failed","reason":"card_declined",)"
+                        R"("created_at":"2026-01-02T03:04:05.678Z",)"
+                        R"("updated_at":"2026-01-02T03:04:17.700Z",)"
+                        R"("operator":{"policies":["fraud_unavailable"]}})"),
+              ElementsAre("ord_1 failed: card declined.",
+                          "It came at 2026-01-02T03:04:05Z and ended 12 s later.",
+                          "Decided by a rule for when a service is away: fraud_unavailable."));
+  EXPECT_THAT(sentences(R"({"id":"ord_1","status":"executing",)"
+                        R"("created_at":"2026-01-02T03:04:05.678Z","operator":{"executor":)"
+                        R"({"waits_for":"inventory prepare","since":"2026-01-02T03:04:06Z"}}})"),
+              ElementsAre("ord_1 is executing.", "It came at 2026-01-02T03:04:05Z.",
+                          "It waits for: inventory prepare, since 2026-01-02T03:04:06Z; it is "
+                          "asked again by itself."));
+  EXPECT_THAT(sentences(R"({"id":"ord_1","status":"needs_attention","reason":"capture_refused"})"),
+              Contains(HasSubstr("./bookstore orders show ord_1")));
+}
+
+// A shopper's name must not move an operator's cursor or colour a terminal.
+TEST(OrderText, ControlCharactersOfAShopperAreNotPrinted) {
+  const auto row = order_list_row(parse(
+      "{\"status\":\"failed\",\"customer_name\":\"\\u001b[2JMallory\\n\\u007f\\u009b\\u00e9\"}"));
+  EXPECT_EQ(row[4].text, "?[2JMallory???é");
+}
+
+TEST(OrderText, AProblemIsOneSentenceWithItsCode) {
+  EXPECT_EQ(problem_sentence(parse(R"({"title":"No","detail":"It is paid.","code":"x"})")),
+            "No: It is paid. (x)");
+  EXPECT_EQ(problem_sentence(parse(
+                R"({"title":"No","code":"x","errors":[{"pointer":"/reason","detail":"Why?"}]})")),
+            "No; /reason Why? (x)");
+}
+
+}  // namespace
+}  // namespace bookstore::cli

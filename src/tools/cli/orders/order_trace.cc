@@ -1,0 +1,173 @@
+#include "cli/orders/order_trace.h"
+
+#include <algorithm>
+#include <map>
+
+#include "cli/orders/event_descriptions.h"
+
+namespace bookstore::cli {
+namespace {
+
+// What the participants are asked when the bank has to take a step.
+std::string ask_of_step(const std::string& step) {
+  if (step == "authorise") return "Prepare";
+  if (step == "capture") return "Commit";
+  return step.empty() ? "" : "Abort";
+}
+
+// The call that a line is about, if it is about one.
+std::string call_of(const LogLine& line) {
+  if (line.event == "submit_unknown") return "Submit";
+  return line.field("method") + line.field("ask") + ask_of_step(line.field("step"));
+}
+
+bool explains(const LogLine& line, const ClockEvent& event) {
+  if (service_of(event.host) != service_of(line.service)) return false;
+  if (event.text == line.event) return true;
+  if (line.event == "order_needs_attention") return event.text == "needs_attention";
+  const std::string call = call_of(line);
+  return !call.empty() &&
+         (event.text == "recv " + call || event.text.starts_with(call + " failed"));
+}
+
+// The log says better who did not answer, and how often.
+bool told_by_log(const ClockEvent& event, const std::vector<LogLine>& lines) {
+  return tells_of_trouble(event) &&
+         std::any_of(lines.begin(), lines.end(), [&](const LogLine& line) {
+           return line.event == "call_failed" && explains(line, event);
+         });
+}
+
+void sort_by_time(std::vector<LogLine>& lines) {
+  std::stable_sort(lines.begin(), lines.end(),
+                   [](const LogLine& a, const LogLine& b) { return a.time < b.time; });
+}
+
+// Behind which event each line stands; -1: before all.
+std::vector<int> places(const std::vector<ClockEvent>& events, const std::vector<LogLine>& lines) {
+  const int end = static_cast<int>(events.size());
+  std::vector<int> result;
+  std::map<std::string, int> explained;  // the last event of a service that a line has explained
+  int last = -1;
+  for (const LogLine& line : lines) {
+    const auto before = explained.find(line.service);
+    int at = before == explained.end() ? 0 : before->second + 1;
+    while (at < end && !explains(line, events[static_cast<size_t>(at)])) ++at;
+    if (at < end) {
+      explained[line.service] = at;
+      last = std::max(last, at);
+    } else if (!call_of(line).empty() && !line.field("order_id").empty() &&
+               std::none_of(events.begin(), events.end(),
+                            [&](const ClockEvent& event) { return explains(line, event); })) {
+      last =
+          end - 1;  // of a part whose history is written when it ends: newer than all that is told
+    }
+    // Never before an event that is known to be older.
+    for (int known = last + 1; known < end; ++known) {
+      const std::string& time = events[static_cast<size_t>(known)].time;
+      if (!time.empty() && time <= line.time) last = known;
+    }
+    result.push_back(last);
+  }
+  return result;
+}
+
+// What happens again and again is one line that counts.
+class Story {
+ public:
+  void add(StoryLine line) {
+    if (line.text.empty()) return;
+    const bool repeated = !lines_.empty() && line.time.empty() && lines_.back().time.empty() &&
+                          lines_.back().who == line.who && last_text_ == line.text;
+    times_ = repeated ? times_ + 1 : 1;
+    last_text_ = line.text;
+    if (repeated) {
+      lines_.back().text = last_text_ + " (" + std::to_string(times_) + " times)";
+    } else {
+      lines_.push_back(std::move(line));
+    }
+  }
+  std::vector<StoryLine> take() { return std::move(lines_); }
+
+ private:
+  std::vector<StoryLine> lines_;
+  std::string last_text_;
+  int times_ = 0;
+};
+
+struct Absence {
+  std::string from, until;
+  bool over = false;  // by its last line
+};
+
+// Empty: the line is about nobody's.
+std::string whose_absence(const LogLine& line) {
+  const bool note = line.event == kSupervisorNote;
+  if (line.event == "database_lost" || line.event == "database_back" ||
+      (note && line.service == "postgres"))
+    return "the database";
+  return note ? line.service : line.field("peer") + line.field("participant");
+}
+
+std::string to_text(const Absence& absence) {
+  const std::string from = time_of_day(absence.from), until = time_of_day(absence.until);
+  if (from == until) return "at " + from;
+  return "from " + from + (absence.over ? " to " : " to at least ") + until;
+}
+
+}  // namespace
+
+std::string time_of_day(const std::string& time) {
+  return time.substr(std::string_view("2026-12-20T").size(), std::string_view("06:36:02").size());
+}
+
+bool concerns(const LogLine& line, std::string_view order_id) {
+  const std::string named = line.field("order_id");
+  if (!named.empty()) return named == order_id;
+  // Warnings that no order can be late for.
+  if (line.event == "statement_slow" || line.event == "cover_refused") return false;
+  return line.warning() || is_state_of_platform(line.event);
+}
+
+std::vector<StoryLine> tell_story(const std::vector<ClockEvent>& events,
+                                  std::vector<LogLine> lines) {
+  sort_by_time(lines);
+  const std::vector<int> behind = places(events, lines);
+  Story story;
+  size_t told = 0;
+  for (int at = -1; at < static_cast<int>(events.size()); ++at) {
+    if (at >= 0) {
+      const ClockEvent& event = events[static_cast<size_t>(at)];
+      if (!told_by_log(event, lines))
+        story.add({event.time, service_of(event.host), words_of(event), tells_of_trouble(event)});
+    }
+    for (; told < lines.size() && behind[told] == at; ++told) {
+      const LogLine& line = lines[told];
+      story.add({line.time, line.service, words_of(line), line.warning()});
+    }
+  }
+  return story.take();
+}
+
+std::vector<std::string> who_was_away(std::vector<LogLine> lines) {
+  sort_by_time(lines);
+  std::map<std::string, std::vector<Absence>> away;
+  for (const LogLine& line : lines) {
+    const std::string who = whose_absence(line);
+    if (who.empty() || (!line.warning() && !away.contains(who))) continue;
+    std::vector<Absence>& absences = away[who];
+    if (absences.empty() || (line.warning() && absences.back().over))
+      absences.push_back({.from = line.time});
+    absences.back().until = line.time;
+    absences.back().over = !line.warning();
+  }
+  std::vector<std::string> sentences;
+  for (const auto& [who, absences] : away) {
+    std::string sentence = who;
+    for (const Absence& absence : absences) sentence += ", " + to_text(absence);
+    sentences.push_back(std::move(sentence));
+  }
+  return sentences;
+}
+
+}  // namespace bookstore::cli

@@ -1,0 +1,195 @@
+#include "cli/orders/orders_command.h"
+
+#include <cstdio>
+
+#include "base/status.h"
+#include "causality/shiviz.h"
+#include "cli/demo/shop_client.h"
+#include "cli/errors.h"
+#include "cli/orders/order_text.h"
+#include "cli/orders/timeline_diagram.h"
+#include "http/message.h"
+#include "terminal/console.h"
+
+namespace bookstore::cli {
+namespace {
+
+constexpr base::DurationMs kTimelineMs = 5'000;
+
+const base::Clock& clock() {
+  static const base::SystemClock clock;
+  return clock;
+}
+
+std::string order_path(const std::string& id) {
+  return "/orders/" + http::percent_encode(id);
+}
+
+void print_order(const CtlOptions& options, const json::Value& order) {
+  if (options.as_json) {
+    std::puts(json::write(order).c_str());
+    return;
+  }
+  terminal::Console console(stdout);
+  console.table({"what", "how it stands"}, order_rows(order));
+  console.line("");
+  console.table(order_lines_header(), order_lines(order));
+}
+
+std::string what_follows(const std::string& action, const std::string& state) {
+  if (state == "submitting") return "; its submission goes on by itself";
+  if (action == "abort" && (state == "accepted" || state == "executing"))
+    return "; the abort is decided, and ends it once inventory and payment have been told";
+  return "";
+}
+
+// What became of an action: the order as it is now, in a sentence.
+int print_done(const CtlOptions& options, const std::string& action,
+               const absl::StatusOr<AdminReply>& reply) {
+  if (!reply.ok()) return complain(reply.status());
+  if (!reply->ok()) return complain_about(reply->body, reply->status);
+  if (options.as_json) {
+    std::puts(json::write(reply->body).c_str());
+  } else {
+    const std::string state = text_at(reply->body, "/status");
+    std::printf("%s is %s%s\n", text_at(reply->body, "/id").c_str(), state.c_str(),
+                what_follows(action, state).c_str());
+  }
+  return kCtlDone;
+}
+
+// One page; adds its items.
+absl::StatusOr<AdminReply> read_page(AdminClient& client, const std::string& state, int limit,
+                                     const std::string& cursor) {
+  std::string path = "/orders?limit=" + std::to_string(limit);
+  if (state != "all") path += "&state=" + http::percent_encode(state);
+  if (!cursor.empty()) path += "&cursor=" + http::percent_encode(cursor);
+  return client.get(path);
+}
+
+struct Page {
+  json::Array items;
+  std::string next;  // the state and cursor of the page after; empty: there is none
+};
+
+void print_page(const CtlOptions& options, const Page& page, std::string_view nothing) {
+  if (options.as_json) {
+    std::puts(json::write(json::Object{{"items", page.items},
+                                       {"next", page.next.empty() ? json::Value(nullptr)
+                                                                  : json::Value(page.next)}})
+                  .c_str());
+    return;
+  }
+  terminal::Console console(stdout);
+  if (page.items.empty()) return console.line(std::string(nothing));
+  std::vector<std::vector<terminal::Cell>> rows;
+  for (const json::Value& item : page.items) rows.push_back(order_list_row(item));
+  console.table(order_list_header(), rows);
+  if (!page.next.empty()) console.line("more: bookstorectl orders list " + page.next);
+}
+
+}  // namespace
+
+int orders_list(const CtlOptions& options, const std::string& state, int limit,
+                const std::string& cursor) {
+  auto client = connect(options.admin);
+  if (!client.ok()) return complain(client.status());
+  const std::vector<std::string> states =
+      state.empty() ? std::vector<std::string>{"needs_attention", "in_review"}
+                    : std::vector<std::string>{state};
+  Page page;
+  for (const std::string& each : states) {
+    const auto reply = read_page(*client, each, limit, cursor);
+    if (!reply.ok()) return complain(reply.status());
+    if (!reply->ok()) return complain_about(reply->body, reply->status);
+    for (const json::Value& item : reply->body.at("items").as_array()) page.items.push_back(item);
+    const std::string next = text_at(reply->body, "/next_cursor");
+    if (!next.empty()) page.next = each + " --cursor " + next;
+  }
+  print_page(options, page,
+             state.empty() ? "nothing waits for a person; 'orders list all' shows every order"
+                           : "no such orders");
+  return kCtlDone;
+}
+
+int orders_find(const CtlOptions& options, const std::string& about, int limit) {
+  auto client = connect(options.admin);
+  if (!client.ok()) return complain(client.status());
+  const auto reply =
+      client->get("/orders?limit=" + std::to_string(limit) + "&q=" + http::percent_encode(about));
+  if (!reply.ok()) return complain(reply.status());
+  if (!reply->ok()) return complain_about(reply->body, reply->status);
+  const json::Array& found = reply->body.at("items").as_array();
+  print_page(options, {.items = found}, "no such orders");
+  const bool more = !text_at(reply->body, "/next_cursor").empty();
+  if (more && !options.as_json) std::puts("these are the newest; --limit shows more of them");
+  return found.empty() ? kCtlNoSuchOrder : kCtlDone;
+}
+
+int orders_show(const CtlOptions& options, const std::string& id) {
+  auto client = connect(options.admin);
+  if (!client.ok()) return complain(client.status());
+  const auto reply = client->get(order_path(id));
+  if (!reply.ok()) return complain(reply.status());
+  if (!reply->ok()) return complain_about(reply->body, reply->status);
+  print_order(options, reply->body);
+  return kCtlDone;
+}
+
+// A public route: no token is needed for it.
+int orders_timeline(const CtlOptions& options, const std::string& id, const std::string& format) {
+  const auto target = find_admin(options.admin, clock());
+  if (!target.ok()) return complain(target.status());
+  http::Client client(target->address.host, target->address.port, clock());
+  const auto read = [&](const std::string& wanted) {
+    return client.request("GET", "/v1" + order_path(id) + "/timeline?format=" + wanted, {}, "",
+                          base::Deadline::after(clock(), kTimelineMs));
+  };
+  const bool drawn = format == "diagram" && !options.as_json;
+  const auto response = read(drawn || format == "shiviz" ? "shiviz" : "json");
+  if (!response.ok()) return complain(response.status());
+  if (response->status != 200) {
+    const auto problem = json::parse(response->body);
+    if (problem.ok()) return complain_about(*problem, response->status);
+    return complain("HTTP " + std::to_string(response->status), kCtlUnreachable);
+  }
+  if (!drawn) {
+    std::fputs(response->body.c_str(), stdout);
+    if (!response->body.ends_with('\n')) std::puts("");
+    return kCtlDone;
+  }
+  const causality::ShivizLog log = causality::read_shiviz(response->body);
+  if (!log.problems.empty()) return complain(log.problems.front(), kCtlRefused);
+  const terminal::Console console(stdout);
+  std::vector<causality::Event> events = log.executions.at(0).events;
+  std::erase_if(events,
+                [](const auto& event) { return event.host == causality::kShivizCommentHost; });
+  std::fputs(draw_space_time(events, console.coloured()).c_str(), stdout);
+  for (const std::string& comment : log.executions[0].comments) std::puts(comment.c_str());
+  return kCtlDone;
+}
+
+int orders_act(const CtlOptions& options, const std::string& action, const std::string& id,
+               const std::string& reason) {
+  auto client = connect(options.admin);
+  if (!client.ok()) return complain(client.status());
+  json::Object said{{"by", options.by}};
+  if (!reason.empty()) said["reason"] = reason;
+  return print_done(options, action, client->post(order_path(id) + "/" + action, said, ""));
+}
+
+int orders_review(const CtlOptions& options, const std::string& id, bool approve,
+                  const std::string& reason) {
+  auto client = connect(options.admin);
+  if (!client.ok()) return complain(client.status());
+  const auto order = client->get(order_path(id));
+  if (!order.ok()) return complain(order.status());
+  if (!order->ok()) return complain_about(order->body, order->status);
+  json::Object said{{"by", options.by}};
+  if (!reason.empty()) said["reason"] = reason;
+  const std::string action = approve ? "approve" : "decline";
+  return print_done(options, action,
+                    client->post(order_path(id) + "/" + action, said, order->etag));
+}
+
+}  // namespace bookstore::cli

@@ -1,0 +1,104 @@
+#include "cli/orders/timeline_diagram.h"
+
+#include <algorithm>
+#include <map>
+#include <optional>
+
+#include "terminal/text.h"
+
+namespace bookstore::cli {
+namespace {
+
+using causality::Event;
+
+constexpr size_t kColumn = 4;  // characters from one host's line to the next
+
+// Where each host's line is: in the order in which the hosts come into the order's life.
+std::vector<std::string> hosts_of(const std::vector<Event>& events) {
+  std::vector<std::string> hosts;
+  for (const Event& event : events) {
+    if (std::find(hosts.begin(), hosts.end(), event.host) == hosts.end()) {
+      hosts.push_back(event.host);
+    }
+  }
+  return hosts;
+}
+
+// The host whose event this one has just learned of, directly; none for a send or a local event.
+std::optional<std::string> sender_of(const Event& event, const Event* before,
+                                     const std::vector<Event>& events) {
+  const Event* newest = nullptr;
+  for (const auto& entry : event.clock) {
+    if (entry.host() == event.host) continue;
+    if (before != nullptr && before->clock.at(entry.host()) == entry.count) continue;
+    const auto known = std::find_if(events.begin(), events.end(), [&](const Event& other) {
+      return other.host == entry.host() && other.clock.at(other.host) == entry.count;
+    });
+    if (known == events.end()) continue;
+    if (newest == nullptr || newest->clock.covered_by(known->clock)) newest = &*known;
+  }
+  if (newest == nullptr) return std::nullopt;
+  return newest->host;
+}
+
+std::string row(size_t hosts, size_t at, std::optional<size_t> from, bool coloured) {
+  std::string text;
+  const size_t left = from ? std::min(at, *from) : at;
+  const size_t right = from ? std::max(at, *from) : at;
+  for (size_t host = 0; host < hosts; ++host) {
+    if (host == at) {
+      text += terminal::paint(terminal::Colour::kGreen, "●", coloured);
+    } else if (from && host == *from) {
+      text += terminal::paint(terminal::Colour::kCyan, host < at ? "├" : "┤", coloured);
+    } else if (from && host > left && host < right) {
+      text += terminal::paint(terminal::Colour::kCyan, "┼", coloured);
+    } else {
+      text += terminal::paint(terminal::Colour::kDim, "│", coloured);
+    }
+    if (host + 1 == hosts) break;
+    if (!from || host < left || host >= right) {
+      text += std::string(kColumn - 1, ' ');
+    } else {
+      const bool into_next = host + 1 == at;
+      const bool from_next = host == at;
+      text += terminal::paint(terminal::Colour::kCyan,
+                              into_next   ? "──▶"
+                              : from_next ? "◀──"
+                                          : "───",
+                              coloured);
+    }
+  }
+  return text;
+}
+
+}  // namespace
+
+std::string draw_space_time(const std::vector<Event>& events, bool coloured) {
+  const std::vector<std::string> hosts = hosts_of(events);
+  std::string text;
+  // The names stand above their lines, one a row, so that long ones fit.
+  for (size_t i = 0; i < hosts.size(); ++i) {
+    for (size_t bar = 0; bar < i; ++bar) {
+      text +=
+          terminal::paint(terminal::Colour::kDim, "│", coloured) + std::string(kColumn - 1, ' ');
+    }
+    text += terminal::paint(terminal::Colour::kBold, hosts[i], coloured) + "\n";
+  }
+  std::map<std::string, const Event*> last;
+  for (const Event& event : events) {
+    const Event*& before = last[event.host];
+    const auto sender = sender_of(event, before, events);
+    const auto place = [&](const std::string& host) {
+      return static_cast<size_t>(std::find(hosts.begin(), hosts.end(), host) - hosts.begin());
+    };
+    std::optional<size_t> from;
+    if (sender) from = place(*sender);
+    text += row(hosts.size(), place(event.host), from, coloured);
+    text += "  " + terminal::paint(terminal::Colour::kDim, event.host + ": ", coloured) +
+            event.text + "\n";
+    before = &event;
+  }
+  return text;
+}
+
+}  // namespace bookstore::cli

@@ -1,0 +1,44 @@
+#include "platform/fault_injection/proxy_wiring.h"
+
+#include <algorithm>
+#include <iterator>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "base/status.h"
+#include "platform/os/ports.h"
+#include "platform/os/procfs.h"
+
+namespace bookstore::platform {
+
+PlayNetwork::CallerOf callers_among(const Supervisor& supervisor) {
+  return [&supervisor](uint16_t from, uint16_t to) -> std::string {
+    const std::vector<ServiceView> services = supervisor.services();
+    std::vector<pid_t> pids;
+    for (const ServiceView& service : services) pids.push_back(service.pid);
+    const pid_t caller = who_connects(from, to, pids);
+    for (const ServiceView& service : services) {
+      if (caller > 0 && service.pid == caller) return service.name;
+    }
+    return "";
+  };
+}
+
+absl::Status stand_between(PlayNetwork& network, const ServiceName& service,
+                           const Endpoints& endpoints, base::Random& random, ChildSpec& child) {
+  std::set<uint16_t> promised;
+  for (const auto& [name, port] : endpoints.grpc)
+    promised.insert({port, static_cast<uint16_t>(port + kMetricsPortOffset)});
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto behind,
+                             choose_free_ports({{service.name, 0}}, random, promised));
+  const auto listen = std::find(child.argv.begin(), child.argv.end(), "--listen");
+  *std::next(listen) = "127.0.0.1:" + std::to_string(behind.at(service.name));
+  if (service.binary == "order_executor") {  // which tells the others of its group where it is
+    child.argv.insert(child.argv.end(), {"--address", endpoints.grpc_address(service.name)});
+  }
+  return network.stand_before(service.name, endpoints.grpc.at(service.name),
+                              behind.at(service.name));
+}
+
+}  // namespace bookstore::platform

@@ -1,0 +1,111 @@
+#include "platform/os/ports.h"
+
+#include <arpa/inet.h>
+#include <netinet/in.h>
+#include <sys/socket.h>
+
+#include <cerrno>
+#include <chrono>
+#include <thread>
+
+#include "platform/os/fd.h"
+#include "platform/os/procfs.h"
+
+namespace bookstore::platform {
+namespace {
+
+constexpr base::DurationMs kPortAgainMs = 50;
+constexpr uint16_t kFirstPort = 10'000;
+constexpr uint16_t kLastPort = 31'000;  // + kMetricsPortOffset stays below 32768
+constexpr int kTriesMax = 2'000;
+
+bool usable(uint16_t port, const std::set<uint16_t>& promised) {
+  const auto metrics = static_cast<uint16_t>(port + kMetricsPortOffset);
+  return !promised.contains(port) && !promised.contains(metrics) && port_is_free(port) &&
+         port_is_free(metrics);
+}
+
+// 0, or why not.
+int try_to_listen(const sockaddr* address, socklen_t size) {
+  const Fd listener(socket(address->sa_family, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  if (!listener.open()) return errno;
+  const int yes = 1;
+  // As servers do: connections of a stopped server that linger do not make the port busy. Then only
+  // listening tells whether somebody else listens.
+  setsockopt(listener.get(), SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
+  return bind(listener.get(), address, size) == 0 && listen(listener.get(), 1) == 0 ? 0 : errno;
+}
+
+}  // namespace
+
+absl::Status check_port(uint16_t port) {
+  sockaddr_in ipv4{};
+  ipv4.sin_family = AF_INET;
+  ipv4.sin_port = htons(port);
+  ipv4.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+  sockaddr_in6 ipv6{};
+  ipv6.sin6_family = AF_INET6;
+  ipv6.sin6_port = htons(port);
+  ipv6.sin6_addr = in6addr_loopback;
+  int error = try_to_listen(reinterpret_cast<const sockaddr*>(&ipv4), sizeof ipv4);
+  if (error == 0) error = try_to_listen(reinterpret_cast<const sockaddr*>(&ipv6), sizeof ipv6);
+  // Of a machine without IPv6.
+  if (error == 0 || error == EAFNOSUPPORT || error == EADDRNOTAVAIL) return absl::OkStatus();
+  if (error == EACCES)
+    return absl::PermissionDeniedError("port " + std::to_string(port) + " is for root alone");
+  const std::string owner = listener_on(port);
+  const std::string in_use = "port " + std::to_string(port) + " is in use by ";
+  return owner.empty() ? absl::UnavailableError(in_use + "another program")
+                       : absl::AlreadyExistsError(in_use + owner);
+}
+
+absl::Status wait_for_port(uint16_t port, const base::Clock& clock, base::Deadline deadline) {
+  absl::Status status = check_port(port);
+  while (absl::IsUnavailable(status) && !deadline.passed(clock)) {
+    std::this_thread::sleep_for(std::chrono::milliseconds(kPortAgainMs));
+    status = check_port(port);
+  }
+  return status;
+}
+
+bool port_is_free(uint16_t port) {
+  return check_port(port).ok();
+}
+
+absl::StatusOr<std::map<std::string, uint16_t>> choose_ports(
+    const std::map<std::string, uint16_t>& wanted, base::Random& random,
+    const std::set<uint16_t>& promised) {
+  for (const auto& [name, port] : wanted)
+    if (!usable(port, promised)) return choose_free_ports(wanted, random, promised);
+  return wanted;
+}
+
+absl::StatusOr<std::map<std::string, uint16_t>> choose_free_ports(
+    const std::map<std::string, uint16_t>& names, base::Random& random,
+    const std::set<uint16_t>& promised) {
+  std::map<std::string, uint16_t> chosen;
+  std::map<uint16_t, bool> taken;
+  auto next = names.begin();
+  for (int tries = 0; tries < kTriesMax && next != names.end(); ++tries) {
+    const auto port = static_cast<uint16_t>(kFirstPort + random.below(kLastPort - kFirstPort));
+    const auto metrics = static_cast<uint16_t>(port + kMetricsPortOffset);
+    if (taken[port] || taken[metrics] || !usable(port, promised)) continue;
+    taken[port] = taken[metrics] = true;
+    chosen[next->first] = port;
+    ++next;
+  }
+  if (next != names.end()) return absl::ResourceExhaustedError("no free ports on this machine");
+  return chosen;
+}
+
+absl::StatusOr<uint16_t> choose_free_row(int count, base::Random& random) {
+  for (int tries = 0; tries < kTriesMax; ++tries) {
+    const auto first = static_cast<uint16_t>(kFirstPort + random.below(kLastPort - kFirstPort));
+    int free = 0;
+    while (free < count && port_is_free(static_cast<uint16_t>(first + free))) ++free;
+    if (free == count) return first;
+  }
+  return absl::ResourceExhaustedError("no free ports on this machine");
+}
+
+}  // namespace bookstore::platform

@@ -1,0 +1,127 @@
+#include "platform/os/ports.h"
+
+#include <arpa/inet.h>
+#include <gtest/gtest.h>
+#include <netinet/in.h>
+#include <sys/socket.h>
+
+#include <cstring>
+#include <set>
+#include <thread>
+
+#include "platform/os/fd.h"
+
+namespace bookstore::platform {
+namespace {
+
+// A listener on a port that the kernel chose.
+struct Listener {
+  Listener() : fd(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)) {
+    sockaddr_in address{};
+    address.sin_family = AF_INET;
+    address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+    socklen_t size = sizeof address;
+    EXPECT_EQ(bind(fd.get(), reinterpret_cast<sockaddr*>(&address), size), 0);
+    EXPECT_EQ(listen(fd.get(), 1), 0);
+    EXPECT_EQ(getsockname(fd.get(), reinterpret_cast<sockaddr*>(&address), &size), 0);
+    port = ntohs(address.sin_port);
+  }
+  Fd fd;
+  uint16_t port = 0;
+};
+
+TEST(Ports, APortIsTakenWhileSomebodyListensAndFreeAfterwards) {
+  uint16_t port = 0;
+  {
+    const Listener listener;
+    port = listener.port;
+    const absl::Status status = check_port(port);
+    EXPECT_EQ(status.code(), absl::StatusCode::kAlreadyExists);
+    // It is this test that listens.
+    EXPECT_NE(status.message().find("(process " + std::to_string(getpid()) + ")"),
+              absl::string_view::npos)
+        << status;
+  }
+  EXPECT_TRUE(port_is_free(port));
+}
+
+// Like the port of a process that was killed and has not gone yet, a socket that is on its way from
+// one process to another belongs to nobody.
+TEST(Ports, APortThatNobodyHasAnyMoreIsWaitedFor) {
+  const base::SystemClock clock;
+  int pair[2];
+  ASSERT_EQ(socketpair(AF_UNIX, SOCK_STREAM, 0, pair), 0);
+  uint16_t port = 0;
+  {
+    const Listener listener;
+    port = listener.port;
+    char byte = 0;
+    iovec data{&byte, 1};
+    alignas(cmsghdr) char control[CMSG_SPACE(sizeof(int))] = {};
+    msghdr message{};
+    message.msg_iov = &data;
+    message.msg_iovlen = 1;
+    message.msg_control = control;
+    message.msg_controllen = sizeof control;
+    cmsghdr* header = CMSG_FIRSTHDR(&message);
+    header->cmsg_level = SOL_SOCKET;
+    header->cmsg_type = SCM_RIGHTS;
+    header->cmsg_len = CMSG_LEN(sizeof(int));
+    const int socket = listener.fd.get();
+    memcpy(CMSG_DATA(header), &socket, sizeof socket);
+    ASSERT_EQ(sendmsg(pair[0], &message, 0), 1);
+  }
+  EXPECT_EQ(wait_for_port(port, clock, base::Deadline::after(clock, 0)).code(),
+            absl::StatusCode::kUnavailable);
+  std::thread ends([&] {
+    close(pair[0]);
+    close(pair[1]);
+  });
+  EXPECT_TRUE(wait_for_port(port, clock, base::Deadline::after(clock, 10'000)).ok());
+  ends.join();
+}
+
+TEST(Ports, WhoHasItOnIpv6AloneHasIt) {
+  const Fd fd(socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  sockaddr_in6 address{};
+  address.sin6_family = AF_INET6;
+  address.sin6_addr = in6addr_loopback;
+  socklen_t size = sizeof address;
+  if (!fd.open() || bind(fd.get(), reinterpret_cast<sockaddr*>(&address), size) != 0)
+    GTEST_SKIP() << "this machine has no IPv6";
+  ASSERT_EQ(listen(fd.get(), 1), 0);
+  ASSERT_EQ(getsockname(fd.get(), reinterpret_cast<sockaddr*>(&address), &size), 0);
+  EXPECT_FALSE(port_is_free(ntohs(address.sin6_port)));
+}
+
+TEST(Ports, OneTakenDefaultMovesThemAllAndEveryPortHasItsMetricsPort) {
+  const Listener listener;
+  base::SeededRandom random(7);
+  const auto chosen = choose_ports({{"inventory", listener.port}, {"payment", 1}}, random);
+  ASSERT_TRUE(chosen.ok());
+  std::set<int> ports;
+  for (const auto& [name, port] : *chosen) {
+    EXPECT_GE(port, 10'000);
+    EXPECT_LT(port + kMetricsPortOffset, 32'768);
+    ports.insert(port);
+    ports.insert(port + kMetricsPortOffset);
+  }
+  EXPECT_EQ(ports.size(), 4u);
+}
+
+TEST(Ports, APortThatIsPromisedToSomebodyElseIsNotGivenAway) {
+  base::SeededRandom random(7);
+  const auto first = choose_free_ports({{"inventory", 0}}, random);
+  ASSERT_TRUE(first.ok());
+  const uint16_t port = first->at("inventory");
+  for (const uint16_t promised : {port, static_cast<uint16_t>(port + kMetricsPortOffset)}) {
+    base::SeededRandom again(7);
+    const auto other = choose_ports({{"inventory", port}}, again, {promised});
+    ASSERT_TRUE(other.ok());
+    EXPECT_NE(other->at("inventory"), port);
+    EXPECT_NE(other->at("inventory"), promised);
+  }
+}
+
+}  // namespace
+}  // namespace bookstore::platform

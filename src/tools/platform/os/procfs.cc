@@ -1,0 +1,193 @@
+#include "platform/os/procfs.h"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <charconv>
+#include <cstdlib>
+#include <ctime>
+#include <fstream>
+#include <map>
+#include <optional>
+#include <set>
+#include <sstream>
+#include <string>
+
+namespace bookstore::platform {
+namespace {
+
+namespace fs = std::filesystem;
+
+fs::path proc(pid_t pid) {
+  return fs::path("/proc") / std::to_string(pid);
+}
+
+// The numbers of /proc/PID/stat from the fourth field on; the second, the name in parentheses, may
+// hold anything.
+std::vector<uint64_t> numbers_of(pid_t pid) {
+  std::string text;
+  std::getline(std::ifstream(proc(pid) / "stat"), text);
+  const size_t name_end = text.rfind(") ");
+  std::vector<uint64_t> numbers;
+  if (name_end == std::string::npos || name_end + 4 >= text.size()) return numbers;
+  std::istringstream rest(text.substr(name_end + 4));
+  for (int64_t number = 0; rest >> number;) numbers.push_back(static_cast<uint64_t>(number));
+  return numbers;
+}
+
+std::optional<pid_t> parent_of(pid_t pid) {
+  const std::vector<uint64_t> numbers = numbers_of(pid);
+  if (numbers.empty()) return std::nullopt;
+  return static_cast<pid_t>(numbers[0]);
+}
+
+// utime, stime and the same of children that were waited for: fields 14 to 17.
+uint64_t own_cpu_ms(pid_t pid) {
+  const std::vector<uint64_t> numbers = numbers_of(pid);
+  if (numbers.size() < 14) return 0;
+  uint64_t ticks = 0;
+  for (size_t i = 10; i < 14; ++i) ticks += numbers[i];
+  return ticks * 1'000 / static_cast<uint64_t>(sysconf(_SC_CLK_TCK));
+}
+
+uint64_t own_memory(pid_t pid) {
+  std::ifstream file(proc(pid) / "smaps_rollup");
+  for (std::string line; std::getline(file, line);) {
+    if (!line.starts_with("Pss:")) continue;
+    const size_t digits = line.find_first_of("0123456789");
+    return digits == std::string::npos ? 0 : std::stoull(line.substr(digits)) * 1024;
+  }
+  return 0;
+}
+
+// A line of the kernel's table of TCP sockets.
+struct TcpSocket {
+  uint16_t local_port = 0, remote_port = 0;
+  bool listens = false;
+  std::string link;  // as those of /proc/PID/fd: "socket:[4711]"
+};
+
+// "0100007F:1C21" has its port in hex at the end.
+uint16_t port_in(const std::string& address) {
+  const std::string text = address.substr(std::min(address.rfind(':') + 1, address.size()));
+  return static_cast<uint16_t>(std::strtoul(text.c_str(), nullptr, 16));
+}
+
+// The addresses are the second and third column, the state the fourth, the number the tenth.
+template <class Wanted>
+std::set<std::string> tcp_sockets(const Wanted& wanted) {
+  constexpr char kListening[] = "0A";
+  std::set<std::string> links;
+  for (const char* table : {"/proc/net/tcp", "/proc/net/tcp6"}) {
+    std::ifstream file(table);
+    for (std::string line; std::getline(file, line);) {
+      std::istringstream columns(line);
+      std::vector<std::string> fields(10);
+      for (std::string& field : fields) columns >> field;
+      const TcpSocket socket{port_in(fields[1]), port_in(fields[2]), fields[3] == kListening,
+                             "socket:[" + fields[9] + "]"};
+      if (wanted(socket)) links.insert(socket.link);
+    }
+  }
+  return links;
+}
+
+bool has_one_of(pid_t pid, const std::set<std::string>& sockets) {
+  std::error_code error;
+  for (fs::directory_iterator file(proc(pid) / "fd", error), end; !error && file != end;
+       file.increment(error)) {
+    std::error_code gone;
+    if (sockets.contains(fs::read_symlink(file->path(), gone).string())) return true;
+  }
+  return false;
+}
+
+}  // namespace
+
+std::vector<pid_t> with_descendants(pid_t pid) {
+  std::multimap<pid_t, pid_t> children;
+  for (const pid_t process : all_processes())
+    if (const auto parent = parent_of(process)) children.emplace(*parent, process);
+  std::vector<pid_t> all = {pid};
+  for (size_t next = 0; next < all.size(); ++next)
+    for (auto [child, end] = children.equal_range(all[next]); child != end; ++child)
+      all.push_back(child->second);
+  return all;
+}
+
+std::vector<pid_t> all_processes() {
+  std::vector<pid_t> processes;
+  std::error_code error;
+  for (const auto& entry : fs::directory_iterator("/proc", error)) {
+    const std::string name = entry.path().filename();
+    pid_t pid = 0;
+    if (std::from_chars(name.data(), name.data() + name.size(), pid).ptr ==
+        name.data() + name.size())
+      processes.push_back(pid);
+  }
+  return processes;
+}
+
+std::string name_of_process(pid_t pid) {
+  std::string name;
+  std::getline(std::ifstream(proc(pid) / "comm"), name);
+  return name;
+}
+
+std::vector<std::string> arguments_of(pid_t pid) {
+  std::vector<std::string> arguments;
+  std::ifstream file(proc(pid) / "cmdline");
+  for (std::string argument; std::getline(file, argument, '\0');) arguments.push_back(argument);
+  return arguments;
+}
+
+fs::path folder_of(pid_t pid) {
+  std::error_code error;
+  return fs::read_symlink(proc(pid) / "cwd", error);
+}
+
+std::string listener_on(uint16_t port) {
+  const std::set<std::string> sockets = tcp_sockets(
+      [port](const TcpSocket& socket) { return socket.listens && socket.local_port == port; });
+  if (sockets.empty()) return "";
+  for (const pid_t pid : all_processes()) {
+    if (has_one_of(pid, sockets))
+      return name_of_process(pid) + " (process " + std::to_string(pid) + ")";
+  }
+  return "";
+}
+
+pid_t who_connects(uint16_t from, uint16_t to, const std::vector<pid_t>& among) {
+  const std::set<std::string> sockets = tcp_sockets([from, to](const TcpSocket& socket) {
+    return socket.local_port == from && socket.remote_port == to;
+  });
+  for (const pid_t pid : among) {
+    if (has_one_of(pid, sockets)) return pid;
+  }
+  return -1;
+}
+
+uint64_t proportional_memory(pid_t pid) {
+  uint64_t bytes = 0;
+  for (const pid_t process : with_descendants(pid)) bytes += own_memory(process);
+  return bytes;
+}
+
+uint64_t cpu_time_ms(pid_t pid) {
+  uint64_t time_ms = 0;
+  for (const pid_t process : with_descendants(pid)) time_ms += own_cpu_ms(process);
+  return time_ms;
+}
+
+uint64_t own_cpu_time_ms() {
+  timespec used{};
+  clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &used);
+  return static_cast<uint64_t>(used.tv_sec) * 1'000 +
+         static_cast<uint64_t>(used.tv_nsec) / 1'000'000;
+}
+
+uint64_t own_memory_bytes() {
+  return own_memory(getpid());
+}
+
+}  // namespace bookstore::platform

@@ -1,0 +1,464 @@
+#include "platform/platform.h"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <set>
+
+#include "absl/strings/str_join.h"
+#include "absl/strings/strip.h"
+#include "base/file.h"
+#include "base/health_issue.h"
+#include "base/status.h"
+#include "catalogue/import/import.h"
+#include "catalogue/store.h"
+#include "contracts/methods.h"
+#include "http/client.h"
+#include "json/json.h"
+#include "platform/certificates.h"
+#include "platform/cluster_bootstrap.h"
+#include "platform/fault_injection/proxy_wiring.h"
+#include "platform/os/ports.h"
+#include "platform/state/install_paths.h"
+#include "platform/supervisor/status_file.h"
+#include "platform/wait_ready.h"
+#include "postgres/migrate.h"
+#include "resilience/policy_file.h"
+#include "rpc/client.h"
+
+namespace bookstore::platform {
+namespace {
+
+constexpr base::DurationMs kDatabaseMs = 60'000;
+constexpr base::DurationMs kMigrationsMs = 900'000;  // one may write every book anew
+constexpr base::DurationMs kServiceMs = 60'000;
+constexpr base::DurationMs kVectorsMs = 300'000;
+constexpr base::DurationMs kProbeMs = 1'000;
+constexpr base::DurationMs kPortMs = 5'000;
+
+constexpr postgres::Statement kAnyBook{
+    "SELECT EXISTS (SELECT FROM catalogue.published_books) AS any"};
+
+// Where the service was in the last run. The first of several is the one that was alone.
+std::optional<uint16_t> port_before(const std::map<std::string, uint16_t>& last,
+                                    const std::string& name) {
+  for (const std::string& called :
+       {name, name + "-1", std::string(absl::StripSuffix(name, "-1"))}) {
+    if (const auto found = last.find(called); found != last.end()) return found->second;
+  }
+  return std::nullopt;
+}
+
+std::string all_addresses(const Endpoints& endpoints) {
+  std::vector<std::string> addresses;
+  for (const auto& [name, port] : endpoints.grpc) addresses.push_back(endpoints.grpc_address(name));
+  return absl::StrJoin(addresses, ",");
+}
+
+absl::StatusOr<http::Response> ask_readyz(uint16_t port, const base::Clock& clock) {
+  http::Client client("127.0.0.1", port, clock);
+  return client.request("GET", "/readyz", {}, "", base::Deadline::after(clock, kProbeMs));
+}
+
+// What each check of /readyz that is not ready complains of, by its name.
+std::map<std::string, base::Trouble> troubles_of(const absl::StatusOr<http::Response>& readyz) {
+  std::map<std::string, base::Trouble> troubles;
+  const auto report = json::parse(readyz.ok() ? readyz->body : "");
+  const json::Value* const checks =
+      report.ok() && report->is_object() ? report->get_object().if_contains("checks") : nullptr;
+  if (checks == nullptr) return troubles;
+  for (const json::Value& check : checks->as_array()) {
+    if (!check.as_object().contains("code")) continue;
+    const auto text = [&](const char* field) { return std::string(check.at(field).as_string()); };
+    troubles[text("name")] = {text("code"), text("reason")};
+  }
+  return troubles;
+}
+
+// A shop that an operator has closed must come up all the same, or nobody could open it again.
+bool has_come_up(uint16_t port, const base::Clock& clock) {
+  const auto readyz = ask_readyz(port, clock);
+  if (readyz.ok() && readyz->status == 200) return true;
+  const auto troubles = troubles_of(readyz);
+  return troubles.contains("breakers") && std::ranges::none_of(troubles, [](const auto& check) {
+           return check.second.code == base::Trouble::kNotAsked;
+         });
+}
+
+}  // namespace
+
+Platform::Platform(PlatformOptions options, terminal::Console& console, StopSignal& stop)
+    : options_(std::move(options)),
+      state_(options_.state),
+      console_(console),
+      stop_(stop),
+      started_ms_(clock_.steady_ms()) {}
+
+Platform::~Platform() {
+  stop();
+}
+
+absl::Status Platform::start() {
+  BOOKSTORE_RETURN_IF_ERROR(recall_last_run());
+  // Before there is a folder that a refused start would leave behind.
+  BOOKSTORE_RETURN_IF_ERROR(check_policy());
+  if (!std::filesystem::exists(state_.path())) BOOKSTORE_RETURN_IF_ERROR(check_http_ports());
+  BOOKSTORE_RETURN_IF_ERROR(claim_state());
+  BOOKSTORE_RETURN_IF_ERROR(choose_endpoints());
+  BOOKSTORE_RETURN_IF_ERROR(secure_transport());
+  BOOKSTORE_RETURN_IF_ERROR(start_database());
+  BOOKSTORE_RETURN_IF_ERROR(migrate());
+  BOOKSTORE_RETURN_IF_ERROR(load_catalogue());
+  BOOKSTORE_RETURN_IF_ERROR(start_services());
+  return wait_for_vectors();
+}
+
+absl::Status Platform::recall_last_run() {
+  const auto stored = read_endpoints(state_.endpoints());
+  // A missing or damaged file is written again; an unsupported format stops the start.
+  if (absl::IsFailedPrecondition(stored.status())) return stored.status();
+  const Endpoints last = stored.value_or(Endpoints{});
+  // Who chose a stricter one must not sell by ours after a power cut.
+  endpoints_.failure_policy = options_.failure_policy.empty()
+                                  ? last.failure_policy
+                                  : std::filesystem::absolute(options_.failure_policy).string();
+  endpoints_.database = outside_database(options_, last);
+  endpoints_.database_is_outside = !endpoints_.database.empty();
+  endpoints_.options = options_of_one_run(options_);
+  left_out_ = options_left_out(options_, last);
+  return absl::OkStatus();
+}
+
+absl::Status Platform::check_policy() const {
+  const auto policy = resilience::read_failure_policy(endpoints_.failure_policy_file());
+  if (policy.ok()) return absl::OkStatus();
+  return absl::InvalidArgumentError(base::str(policy.status().message()) +
+                                    "; mend it, or name another with --failure-policy FILE");
+}
+
+absl::Status Platform::claim_state() {
+  BOOKSTORE_RETURN_IF_ERROR(state_.create());
+  BOOKSTORE_ASSIGN_OR_RETURN(lock_, StateLock::take(state_));
+  BOOKSTORE_RETURN_IF_ERROR(provide_key_file(state_.key_file()));
+  BOOKSTORE_RETURN_IF_ERROR(provide_key_file(state_.admin_token_file()));
+  logs_ = std::make_unique<LogBook>(state_.logs());
+  supervisor_ = std::make_unique<Supervisor>(*logs_, clock_, random_);
+  supervisor_->on_change([this](const std::vector<ServiceView>& views) { write_status(views); });
+  if (options_.play) {
+    play_network_ = std::make_unique<PlayNetwork>(callers_among(*supervisor_));
+    playground_ = std::make_unique<Playground>(*supervisor_, *play_network_, clock_);
+  }
+  return absl::OkStatus();
+}
+
+absl::Status Platform::check_http_ports() const {
+  const int last = options_.http_port + options_.orchestrators - 1;
+  const std::string several =
+      options_.orchestrators == 1
+          ? ""
+          : " (" + std::to_string(options_.orchestrators) + " ports from there on are needed)";
+  if (last > 65'535)
+    return absl::InvalidArgumentError("--http " + std::to_string(options_.http_port) +
+                                      " is too high" + several);
+  const base::Deadline deadline = base::Deadline::after(clock_, kPortMs);
+  for (int port = options_.http_port; port <= last; ++port)
+    if (const absl::Status free = wait_for_port(static_cast<uint16_t>(port), clock_, deadline);
+        !free.ok())
+      return absl::Status(free.code(), base::str(free.message()) +
+                                           "; stop it or choose another port with --http PORT" +
+                                           several);
+  return absl::OkStatus();
+}
+
+absl::Status Platform::choose_endpoints() {
+  BOOKSTORE_RETURN_IF_ERROR(check_http_ports());
+  endpoints_.http_port = options_.http_port;
+  endpoints_.orchestrators = options_.orchestrators;
+  endpoints_.precision = options_.precision;
+  std::set<uint16_t> promised;
+  for (int instance = 1; instance <= options_.orchestrators; ++instance)
+    promised.insert(endpoints_.http_port_of(instance));
+  endpoints_.key_file = state_.key_file().string();
+  endpoints_.admin_token_file = state_.admin_token_file().string();
+  // The last run's ports again where they are free: what people wrote down stays true.
+  const auto last = read_endpoints(state_.endpoints());
+  const int before = last.ok() ? last->executors() : 0;
+  wanted_executors_ = options_.executors != 0 ? options_.executors
+                      : before != 0           ? before
+                                              : kExecutorsByDefault;
+  // Who is to leave the group must be there to be let go.
+  const std::map<std::string, uint16_t> defaults = default_ports(
+      {.executors = std::max(before, wanted_executors_), .checkers = options_.checkers});
+  if (last.ok()) {
+    BOOKSTORE_RETURN_IF_ERROR(choose_ports_again(last->grpc, defaults, promised));
+  } else if (options_.default_state) {
+    BOOKSTORE_ASSIGN_OR_RETURN(endpoints_.grpc, choose_ports(defaults, random_, promised));
+    if (endpoints_.grpc != defaults)
+      console_.line("the default ports are taken; this platform uses free ones");
+  } else {
+    BOOKSTORE_ASSIGN_OR_RETURN(endpoints_.grpc, choose_free_ports(defaults, random_, promised));
+  }
+  return absl::OkStatus();
+}
+
+absl::Status Platform::choose_ports_again(const std::map<std::string, uint16_t>& last,
+                                          const std::map<std::string, uint16_t>& defaults,
+                                          std::set<uint16_t> promised) {
+  std::map<std::string, uint16_t> known, fresh;
+  for (const auto& [name, port] : defaults) {
+    const std::optional<uint16_t> before = port_before(last, name);
+    (before ? known : fresh)[name] = before.value_or(port);
+  }
+  BOOKSTORE_ASSIGN_OR_RETURN(endpoints_.grpc, choose_ports(known, random_, promised));
+  for (const auto& [name, port] : endpoints_.grpc) {
+    promised.insert({port, static_cast<uint16_t>(port + kMetricsPortOffset)});
+  }
+  BOOKSTORE_ASSIGN_OR_RETURN(fresh, choose_ports(fresh, random_, promised));
+  endpoints_.grpc.merge(fresh);
+  return absl::OkStatus();
+}
+
+absl::Status Platform::secure_transport() {
+  if (!options_.tls) return absl::OkStatus();
+  endpoints_.certificates = state_.certificates().string();
+  BOOKSTORE_RETURN_IF_ERROR(provide_certificates(endpoints_.certificates, clock_));
+  use_certificate(endpoints_, "operator");
+  return absl::OkStatus();
+}
+
+absl::Status Platform::check_outside_database() {
+  if (options_.database.empty())
+    console_.line(
+        "the database is the last run's; '--database URL' or '--database private' changes that");
+  const base::Deadline deadline = base::Deadline::after(clock_, kDatabaseMs);
+  // First: a former primary misses its standby, too, and must not be helped to sell without it.
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      timeline_watch_, TimelineWatch::start(endpoints_.database, state_.path(), clock_, deadline));
+  BOOKSTORE_RETURN_IF_ERROR(check_standby(endpoints_.database, clock_, deadline));
+  return provide_vector_extension(endpoints_.database, clock_, deadline);
+}
+
+absl::Status Platform::start_database() {
+  if (endpoints_.database_is_outside) {
+    BOOKSTORE_RETURN_IF_ERROR(check_outside_database());
+    return write_endpoints(state_.endpoints(), endpoints_);
+  }
+  BOOKSTORE_ASSIGN_OR_RETURN(postgres_, PrivatePostgres::prepare(state_, {}));
+  if (!postgres_->remark().empty()) console_.line(postgres_->remark());
+  supervisor_->start(postgres_->service(clock_));
+  started_.push_back({"postgres"});
+  const base::Deadline deadline = base::Deadline::after(clock_, kDatabaseMs);
+  BOOKSTORE_RETURN_IF_ERROR(
+      wait_for_postgres(*postgres_, *supervisor_, *logs_, stop_, clock_, deadline));
+  BOOKSTORE_RETURN_IF_ERROR(postgres_->provision(clock_, deadline));
+  endpoints_.database = postgres_->url("bookstore", "bookstore");
+  return write_endpoints(state_.endpoints(), endpoints_);
+}
+
+absl::Status Platform::migrate() {
+  const base::Deadline deadline = base::Deadline::after(clock_, kMigrationsMs);
+  BOOKSTORE_ASSIGN_OR_RETURN(auto connection,
+                             postgres::Connection::open(endpoints_.database, clock_, deadline));
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const auto report,
+      postgres::migrate(*connection, project_root() / "db" / "migrations", deadline));
+  for (const std::string& file : report.applied) console_.line("migrated    " + file);
+  return absl::OkStatus();
+}
+
+absl::Status Platform::load_catalogue() {
+  postgres::Pool pool({.conninfo = endpoints_.database, .connections_max = 1}, clock_);
+  const base::Deadline deadline = base::Deadline::after(clock_, kDatabaseMs);
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto any, pool.query(kAnyBook, {}, deadline));
+  if (any[0].boolean("any")) return absl::OkStatus();
+  BOOKSTORE_ASSIGN_OR_RETURN(const std::string text,
+                             base::read_file(project_root() / "data" / "catalogue.csv"));
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const catalogue::ImportReport report,
+      catalogue::import_csv(text, pool, clock_, [this](const base::Progress& progress) {
+        console_.progress(progress);
+      }));
+  if (report.bad.empty()) return absl::OkStatus();
+  return absl::DataLossError("data/catalogue.csv, line " + std::to_string(report.bad[0].line) +
+                             ": " + report.bad[0].reason);
+}
+
+absl::Status Platform::start_services() {
+  for (const auto& group : service_groups(endpoints_)) {
+    std::vector<std::string>& names = started_.emplace_back();
+    for (const ServiceName& service : group) {
+      ServiceSpec spec = service_spec(service, endpoints_, state_, options_.model);
+      if (service.name == "suggestions") add_model_options(spec.child.argv);
+      if (service.port == 0) add_door_options(spec.child.argv);
+      add_policy_options(service, spec.child.argv);
+      if (options_.play) {
+        BOOKSTORE_RETURN_IF_ERROR(make_breakable(service, spec.child));
+      } else {
+        spec.child.environment.push_back("BOOKSTORE_NEIGHBOURS=" + all_addresses(endpoints_));
+      }
+      if (!std::filesystem::exists(spec.child.argv[0]))
+        return absl::NotFoundError(spec.child.argv[0] + " is not built");
+      supervisor_->start(std::move(spec));
+      names.push_back(service.name);
+    }
+    if (group.front().binary == "order_executor") BOOKSTORE_RETURN_IF_ERROR(form_group());
+    for (const ServiceName& service : group) {
+      if (service.port != 0 && !endpoints_.grpc.contains(service.name)) continue;  // it has left
+      BOOKSTORE_RETURN_IF_ERROR(wait_until_ready(service));
+    }
+  }
+  return absl::OkStatus();
+}
+
+// A service listens elsewhere, and the network that can be cut stands at its port; an orchestrator
+// is told where to ask for faults.
+absl::Status Platform::make_breakable(const ServiceName& service, ChildSpec& child) {
+  if (service.port == 0) {
+    if (play_door_.empty()) {
+      BOOKSTORE_ASSIGN_OR_RETURN(play_door_, options_.open_play(*playground_, endpoints_));
+    }
+    child.environment.push_back("BOOKSTORE_PLAY=" + play_door_);
+    return absl::OkStatus();
+  }
+  return stand_between(*play_network_, service, endpoints_, random_, child);
+}
+
+// Whoever starts after the executors is told of those that stay.
+absl::Status Platform::form_group() {
+  const int members = endpoints_.executors();
+  const absl::Status formed =
+      form_executor_group(endpoints_, wanted_executors_, stop_, clock_, random_,
+                          base::Deadline::after(clock_, kServiceMs));
+  if (!formed.ok()) return formed;
+  for (int member = members; member > wanted_executors_; --member) {
+    const std::string name = executor_name(member);
+    supervisor_->stop({name});
+    std::erase(started_.back(), name);
+    BOOKSTORE_RETURN_IF_ERROR(set_log_aside(state_, member, clock_));
+    endpoints_.grpc.erase(name);
+    console_.line("the order executor goes on without " + name);
+  }
+  return members == wanted_executors_ ? absl::OkStatus()
+                                      : write_endpoints(state_.endpoints(), endpoints_);
+}
+
+void Platform::add_model_options(std::vector<std::string>& argv) const {
+  if (options_.own_model) argv.push_back("--own-model");
+  argv.insert(argv.end(), {"--precision", options_.precision});
+  if (options_.previous_model.empty()) return;
+  argv.insert(argv.end(),
+              {"--previous-model", std::filesystem::absolute(options_.previous_model).string()});
+}
+
+void Platform::add_policy_options(const ServiceName& service,
+                                  std::vector<std::string>& argv) const {
+  if (service.binary != "orchestrator" && service.binary != "order_executor")
+    return;  // calls nobody
+  argv.insert(argv.end(),
+              {"--failure-policy", endpoints_.failure_policy_file(), "--failure-policy-copy",
+               (state_.path() / (service.name + ".last-policy")).string()});
+}
+
+void Platform::add_door_options(std::vector<std::string>& argv) const {
+  std::vector<std::string> proxies = {"127.0.0.0/8", "::1"};
+  proxies.insert(proxies.end(), options_.trusted_proxies.begin(), options_.trusted_proxies.end());
+  argv.insert(argv.end(), {"--allow-origin", absl::StrJoin(options_.allowed_origins, ","),
+                           "--trusted-proxies", absl::StrJoin(proxies, ",")});
+  if (has_pages()) argv.insert(argv.end(), {"--pages", pages_folder().string()});
+}
+
+absl::Status Platform::wait_until_ready(const ServiceName& service) {
+  const uint16_t port = readiness_port(service, endpoints_);
+  return wait_for_service(
+      service.name, [&] { return has_come_up(port, clock_); }, *supervisor_, *logs_, stop_, clock_,
+      base::Deadline::after(clock_, kServiceMs));
+}
+
+// Suggestions compute the vectors of new books after they start. A platform that is not through
+// after kVectorsMs is usable all the same: the rest goes on behind it.
+absl::Status Platform::wait_for_vectors() {
+  rpc::Client client({.peer = "suggestions", .addresses = {endpoints_.grpc_address("suggestions")}},
+                     clock_, random_);
+  const base::SteadyMs started_ms = clock_.steady_ms();
+  const base::Deadline deadline = base::Deadline::after(clock_, kVectorsMs);
+  const suggestions::v1::IndexStatusRequest request;
+  bool shown = false;
+  while (!deadline.passed(clock_)) {
+    const auto status = client.call_and_wait(contracts::suggestions::kIndexStatus, request,
+                                             {.deadline = base::Deadline::after(clock_, kProbeMs)});
+    if (status.ok()) {
+      const bool done = status->indexed() >= status->books();
+      if (shown || !done)
+        console_.progress({.what = "vectors",
+                           .done = status->indexed(),
+                           .total = status->books(),
+                           .elapsed_ms = clock_.steady_ms() - started_ms});
+      if (done) return absl::OkStatus();
+      shown = true;
+    }
+    if (stop_.wait_ms(100)) return absl::CancelledError("stopped while starting");
+  }
+  console_.line("not all books have a vector yet; suggestions go on computing them");
+  return absl::OkStatus();
+}
+
+void Platform::write_status(const std::vector<ServiceView>& services) const {
+  // Best effort: on a full disk `status` shows old states, and the platform goes on.
+  write_status_file(state_.status(), {.supervisor = getpid(),
+                                      .services = services,
+                                      .allowed_origins = options_.allowed_origins,
+                                      .trusted_proxies = options_.trusted_proxies})
+      .IgnoreError();
+}
+
+void Platform::introduce() {
+  const std::string url = endpoints_.http_url();
+  std::vector<std::vector<terminal::Cell>> rows = {
+      {{"HTTP API", terminal::Colour::kBold}, {url + "/v1/books", terminal::Colour::kCyan}},
+      {{"OpenAPI"}, {url + "/openapi.json"}},
+      {{"readiness"}, {url + "/readyz"}},
+      {{"metrics"}, {url + "/metrics"}}};
+  if (has_pages() && options_.play)
+    rows.insert(rows.begin(), {{"break it"}, {url + "/console/break", terminal::Colour::kCyan}});
+  if (has_pages())
+    rows.insert(rows.begin(),
+                {{{"the shop", terminal::Colour::kBold}, {url + "/", terminal::Colour::kCyan}},
+                 {{"its console"}, {url + "/console  token in " + endpoints_.admin_token_file}}});
+  for (int instance = 2; instance <= endpoints_.orchestrators; ++instance)
+    rows.push_back({{"HTTP API " + std::to_string(instance)},
+                    {endpoints_.http_url(instance) + "/v1/books", terminal::Colour::kCyan}});
+  for (const auto& group : service_groups(endpoints_))
+    for (const ServiceName& service : group)
+      if (service.port != 0)
+        rows.push_back({{service.name},
+                        {endpoints_.grpc_address(service.name) + "  metrics http://" +
+                         endpoints_.metrics_address(service.name) + "/metrics"}});
+  if (postgres_.has_value()) rows.push_back({{"PostgreSQL"}, {endpoints_.database}});
+  rows.push_back({{"state"}, {state_.path().string()}});
+  console_.table({"what", "where"}, rows);
+  if (!left_out_.empty())
+    console_.line("the last run had " + absl::StrJoin(left_out_, " ") + "; this one has not");
+  const std::string switched_off =
+      troubles_of(ask_readyz(endpoints_.http_port, clock_))["breakers"].reason;
+  if (!switched_off.empty()) console_.line(switched_off);
+  console_.line("ready in " + terminal::format_duration(clock_.steady_ms() - started_ms_));
+}
+
+void Platform::show_logs() {
+  logs_->show_on(STDOUT_FILENO, console_.coloured());
+}
+
+void Platform::stop() {
+  if (supervisor_ == nullptr) return;
+  playground_.reset();  // whoever stands still could not stop
+  for (; !started_.empty(); started_.pop_back()) supervisor_->stop(started_.back());
+  play_network_.reset();
+  supervisor_.reset();
+  timeline_watch_.reset();
+  if (postgres_.has_value()) postgres_->remove_socket_folder();
+  std::error_code ignored;
+  std::filesystem::remove(state_.status(), ignored);
+  lock_.reset();
+}
+
+}  // namespace bookstore::platform

@@ -1,0 +1,89 @@
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+
+#include "absl/status/status.h"
+#include "base/clock.h"
+#include "base/random.h"
+#include "platform/fault_injection/fault_injector.h"
+#include "platform/fault_injection/fault_proxy.h"
+#include "platform/options.h"
+#include "platform/postgres/embedded_postgres.h"
+#include "platform/postgres/timeline_watch.h"
+#include "platform/service_specs.h"
+#include "platform/state/endpoints.h"
+#include "platform/state/install_paths.h"
+#include "platform/state/state_dir.h"
+#include "platform/supervisor/log_collector.h"
+#include "platform/supervisor/signals.h"
+#include "platform/supervisor/supervisor.h"
+#include "terminal/console.h"
+
+namespace bookstore::platform {
+
+// Everything that `up` runs. start() once, then stop(); one thread.
+class Platform {
+ public:
+  Platform(PlatformOptions options, terminal::Console& console, StopSignal& stop);
+  ~Platform();
+
+  // From nothing to ready, saying each step. CANCELLED when the user stops it on the way; else one
+  // sentence about what is wrong. What has started by then, stop() ends.
+  absl::Status start();
+  // Prints where everything is.
+  void introduce();
+  // The services' log goes to the terminal.
+  void show_logs();
+  // In the reverse order of the start.
+  void stop();
+
+ private:
+  absl::Status recall_last_run();
+  absl::Status check_policy() const;
+  absl::Status claim_state();
+  absl::Status check_http_ports() const;
+  absl::Status choose_endpoints();
+  absl::Status secure_transport();
+  absl::Status start_database();
+  absl::Status check_outside_database();
+  absl::Status migrate();
+  absl::Status load_catalogue();
+  absl::Status start_services();
+  absl::Status choose_ports_again(const std::map<std::string, uint16_t>& last,
+                                  const std::map<std::string, uint16_t>& defaults,
+                                  std::set<uint16_t> promised);
+  absl::Status form_group();
+  void add_model_options(std::vector<std::string>& argv) const;
+  void add_policy_options(const ServiceName& service, std::vector<std::string>& argv) const;
+  void add_door_options(std::vector<std::string>& argv) const;
+  absl::Status make_breakable(const ServiceName& service, ChildSpec& child);
+  absl::Status wait_until_ready(const ServiceName& service);
+  absl::Status wait_for_vectors();
+  void write_status(const std::vector<ServiceView>& services) const;
+
+  const PlatformOptions options_;
+  const StateDir state_;
+  terminal::Console& console_;
+  StopSignal& stop_;
+  const base::SystemClock clock_;
+  base::SystemRandom random_;
+  const base::SteadyMs started_ms_;
+  std::optional<StateLock> lock_;
+  Endpoints endpoints_;
+  std::vector<std::string> left_out_;  // options of the last run
+  int wanted_executors_ = 1;
+  std::optional<PrivatePostgres> postgres_;
+  std::unique_ptr<TimelineWatch> timeline_watch_;  // of an outside database
+  std::unique_ptr<LogBook> logs_;
+  std::unique_ptr<Supervisor> supervisor_;
+  std::unique_ptr<PlayNetwork> play_network_;  // null, as the next one, unless options_.play
+  std::unique_ptr<Playground> playground_;
+  std::string play_door_;
+  std::vector<std::vector<std::string>> started_;  // groups, in their order
+};
+
+}  // namespace bookstore::platform

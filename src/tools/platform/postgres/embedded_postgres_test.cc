@@ -1,0 +1,115 @@
+// A real server, and what a power cut leaves of it.
+#include "platform/postgres/embedded_postgres.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+#include <sys/socket.h>
+#include <sys/un.h>
+
+#include <csignal>
+#include <cstring>
+
+#include "base/file.h"
+#include "base/status.h"
+#include "platform/postgres/stale_locks.h"
+#include "platform/supervisor/signals.h"
+#include "platform/wait_ready.h"
+
+namespace bookstore::platform {
+namespace {
+
+namespace fs = std::filesystem;
+using ::testing::HasSubstr;
+
+// A socket file that nobody listens on any more.
+void leave_socket(const fs::path& path) {
+  const Fd fd(socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  sockaddr_un address{};
+  address.sun_family = AF_UNIX;
+  ASSERT_LT(path.string().size(), sizeof address.sun_path);
+  std::strcpy(address.sun_path, path.c_str());
+  ASSERT_EQ(bind(fd.get(), reinterpret_cast<sockaddr*>(&address), sizeof address), 0);
+}
+
+class PrivatePostgresTest : public ::testing::Test {
+ protected:
+  PrivatePostgresTest() {
+    auto database = PrivatePostgres::prepare(state_, {.durable = false});
+    EXPECT_TRUE(database.ok()) << base::describe(database.status());
+    database_.emplace(*std::move(database));
+    const std::string url = database_->url("postgres", "postgres");
+    socket_ = url.substr(url.find("?host=") + 6);
+  }
+  ~PrivatePostgresTest() override {
+    database_->remove_socket_folder();
+    fs::remove_all(state_.path());
+  }
+
+  absl::Status start(Supervisor& supervisor) {
+    supervisor.start(database_->service(clock_));
+    return wait_for_postgres(*database_, supervisor, logs_, stop_, clock_,
+                             base::Deadline::after(clock_, 60'000));
+  }
+  // Somebody else's process, of the user that the server runs as: only of such a one PostgreSQL
+  // believes that it may be a server.
+  Child stranger() const {
+    ChildSpec spec{.argv = {"/usr/bin/tail", "-f", "/dev/null"}, .directory = "/"};
+    if (geteuid() == 0) spec.user = *find_user("postgres");
+    return *spawn(spec);
+  }
+
+  static StateDir made_folder() {
+    StateDir state(fs::temp_directory_path() / ("pg_test." + std::to_string(getpid())));
+    EXPECT_TRUE(state.create().ok());
+    fs::permissions(state.path(), fs::perms(0755));  // the server's user must get through
+    return state;
+  }
+
+  const StateDir state_ = made_folder();
+  const base::SystemClock clock_;
+  base::SystemRandom random_;
+  LogBook logs_{state_.logs()};
+  StopSignal stop_;
+  std::optional<PrivatePostgres> database_;
+  fs::path socket_;
+};
+
+TEST_F(PrivatePostgresTest, AfterAPowerCutItStartsThoughItsLockFilesNameALivingStranger) {
+  {
+    Supervisor supervisor(logs_, clock_, random_);
+    ASSERT_TRUE(start(supervisor).ok());
+    // The supervisor's end kills what still runs.
+  }
+  const Child other = stranger();
+  const std::string pid = std::to_string(other.pid);
+  const std::string lock = pid + "\n" + database_->data().string() + "\n1\n5432\n" +
+                           socket_.string() + "\n\n  1 1\nready   \n";
+  ASSERT_TRUE(base::write_file(database_->data() / "postmaster.pid", lock).ok());
+  ASSERT_TRUE(base::write_file(socket_ / ".s.PGSQL.5432.lock", lock).ok());
+  fs::remove(socket_ / ".s.PGSQL.5432");
+  leave_socket(socket_ / ".s.PGSQL.5432");
+
+  Supervisor supervisor(logs_, clock_, random_);
+  const absl::Status started = start(supervisor);
+  EXPECT_TRUE(started.ok()) << base::describe(started);
+  EXPECT_EQ(kill(other.pid, 0), 0);  // and the stranger lives
+  kill(other.pid, SIGKILL);
+  supervisor.stop({"postgres"});
+}
+
+TEST_F(PrivatePostgresTest, AServerThatSomebodyElseStartedIsNamedAndLeftAlone) {
+  Supervisor theirs(logs_, clock_, random_);
+  ASSERT_TRUE(start(theirs).ok());
+  const pid_t server = theirs.service("postgres").pid;
+  EXPECT_EQ(PostgresRemains(database_->data(), socket_).server(), server);
+
+  Supervisor ours(logs_, clock_, random_);
+  const absl::Status refused = start(ours);
+  EXPECT_EQ(refused.code(), absl::StatusCode::kFailedPrecondition);
+  EXPECT_THAT(base::str(refused.message()), HasSubstr("(process " + std::to_string(server) + ")"));
+  EXPECT_TRUE(database_->accepts(server));  // its lock file is still there
+  theirs.stop({"postgres"});
+}
+
+}  // namespace
+}  // namespace bookstore::platform

@@ -1,0 +1,52 @@
+#include "platform/postgres/postgres_versions.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+#include <unistd.h>
+
+#include "base/file.h"
+#include "base/status.h"
+
+namespace bookstore::platform {
+namespace {
+
+namespace fs = std::filesystem;
+using ::testing::HasSubstr;
+
+class PostgresVersionsTest : public ::testing::Test {
+ protected:
+  PostgresVersionsTest() { fs::create_directories(data_); }
+  ~PostgresVersionsTest() override { fs::remove_all(data_); }
+
+  void made_by(const std::string& version) {
+    ASSERT_TRUE(base::write_file(data_ / "PG_VERSION", version + "\n").ok());
+  }
+
+  const fs::path data_ =
+      fs::temp_directory_path() / ("postgres_versions_test." + std::to_string(getpid()));
+  const PostgresVersions installed_ = {{9, "/nine"}, {14, "/fourteen"}, {16, "/sixteen"}};
+};
+
+TEST_F(PostgresVersionsTest, ANewDatabaseIsMadeByTheNewest) {
+  EXPECT_EQ(*choose_postgres(installed_, data_), "/sixteen");
+}
+
+TEST_F(PostgresVersionsTest, AnOldOneIsOpenedByItsOwnVersionAlsoBesideNewerOnes) {
+  made_by("14");
+  EXPECT_EQ(*choose_postgres(installed_, data_), "/fourteen");
+}
+
+TEST_F(PostgresVersionsTest, WhereItsVersionIsGoneTheSentenceNamesThePackageAndTheWayOn) {
+  for (const char* version : {"13", "18"}) {  // older than what is installed, and newer
+    made_by(version);
+    const absl::Status status = choose_postgres(installed_, data_).status();
+    ASSERT_EQ(status.code(), absl::StatusCode::kFailedPrecondition);
+    const std::string sentence = base::str(status.message());
+    EXPECT_THAT(sentence, HasSubstr(data_.string()));
+    EXPECT_THAT(sentence, HasSubstr("installed is 9, 14, 16"));
+    EXPECT_THAT(sentence, HasSubstr("apt-get install postgresql-" + std::string(version)));
+  }
+}
+
+}  // namespace
+}  // namespace bookstore::platform

@@ -1,0 +1,90 @@
+#include "platform/postgres/stale_locks.h"
+
+#include <sys/socket.h>
+#include <sys/un.h>
+
+#include <algorithm>
+#include <charconv>
+#include <cstring>
+
+#include "base/file.h"
+#include "platform/os/fd.h"
+#include "platform/os/procfs.h"
+#include "platform/state/state_dir.h"
+
+namespace bookstore::platform {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr char kProgram[] = "postgres";
+// How the server's children call themselves; it keeps the command line that it was started with.
+constexpr std::string_view kSessionTitle = "postgres: ";
+constexpr char kSocket[] = ".s.PGSQL.5432";
+
+// The first line of postmaster.pid.
+std::optional<pid_t> named_in(const fs::path& file) {
+  const auto text = base::read_file(file);
+  pid_t pid = 0;
+  if (!text.ok() ||
+      std::from_chars(text->data(), text->data() + text->size(), pid).ec != std::errc() || pid <= 0)
+    return std::nullopt;
+  return pid;
+}
+
+}  // namespace
+
+PostgresRemains::PostgresRemains(fs::path data, fs::path socket)
+    : data_(std::move(data)), socket_(std::move(socket)) {}
+
+// In a container even root may not see where another user's process works; its command line can be
+// seen, and a server's names the folder.
+bool PostgresRemains::is_server(pid_t pid) const {
+  if (name_of_process(pid) != kProgram) return false;
+  const std::vector<std::string> arguments = arguments_of(pid);
+  if (arguments.empty() || arguments[0].starts_with(kSessionTitle)) return false;
+  return folder_of(pid) == data_ ||
+         std::find(arguments.begin(), arguments.end(), data_.string()) != arguments.end();
+}
+
+std::optional<pid_t> PostgresRemains::server() const {
+  const std::optional<pid_t> named = named_in(data_ / "postmaster.pid");
+  if (named.has_value() && is_server(*named)) return named;
+  if (const std::optional<pid_t> answering = listener()) return answering;
+  for (const pid_t pid : all_processes())
+    if (is_server(pid)) return pid;
+  return std::nullopt;
+}
+
+std::vector<pid_t> PostgresRemains::sessions() const {
+  std::vector<pid_t> found;
+  for (const pid_t pid : all_processes())
+    if (name_of_process(pid) == kProgram && folder_of(pid) == data_ && !is_server(pid))
+      found.push_back(pid);
+  return found;
+}
+
+// Who answers at the socket, whatever the files say. One that nobody listens on refuses.
+std::optional<pid_t> PostgresRemains::listener() const {
+  const std::string path = socket_ / kSocket;
+  sockaddr_un address{};
+  address.sun_family = AF_UNIX;
+  if (path.size() >= sizeof address.sun_path) return std::nullopt;
+  std::memcpy(address.sun_path, path.c_str(), path.size() + 1);
+  const Fd connection(socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
+  if (connect(connection.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0)
+    return std::nullopt;
+  ucred peer{};
+  socklen_t size = sizeof peer;
+  getsockopt(connection.get(), SOL_SOCKET, SO_PEERCRED, &peer, &size);
+  return peer.pid;
+}
+
+void PostgresRemains::remove_locks() const {
+  std::error_code ignored;
+  fs::remove(data_ / "postmaster.pid", ignored);
+  fs::remove(socket_ / kSocket, ignored);
+  fs::remove(socket_ / (std::string(kSocket) + ".lock"), ignored);
+}
+
+}  // namespace bookstore::platform

@@ -1,0 +1,80 @@
+#include "platform/postgres/timeline_watch.h"
+
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "base/file.h"
+#include "base/status.h"
+
+namespace bookstore::platform {
+namespace {
+
+constexpr base::DurationMs kTimelineLookMs = 1'000;
+
+// A primary and its standbys share the identifier. Eight hexadecimal digits compare as text.
+constexpr postgres::Statement kTimelineOfSystem{
+    "SELECT system_identifier::text AS system, "
+    " left(pg_walfile_name(pg_current_wal_insert_lsn()), 8) AS timeline FROM pg_control_system()"};
+
+bool will_not_tell(const absl::Status& status) {
+  const std::string state = postgres::sqlstate(status);
+  return state.starts_with("42") || state.starts_with("0A");  // not allowed or there; not supported
+}
+
+}  // namespace
+
+TimelineWatch::TimelineWatch(std::string conninfo, std::filesystem::path folder,
+                             const base::Clock& clock)
+    : conninfo_(std::move(conninfo)), folder_(std::move(folder)), clock_(clock) {}
+
+absl::StatusOr<std::unique_ptr<TimelineWatch>> TimelineWatch::start(std::string conninfo,
+                                                                    std::filesystem::path folder,
+                                                                    const base::Clock& clock,
+                                                                    base::Deadline deadline) {
+  std::unique_ptr<TimelineWatch> watch(
+      new TimelineWatch(std::move(conninfo), std::move(folder), clock));
+  const absl::Status first = watch->look(deadline);
+  if (will_not_tell(first)) return watch;
+  BOOKSTORE_RETURN_IF_ERROR(first);
+  watch->started_ = true;
+  watch->task_.start({.initial_delay_ms = kTimelineLookMs}, [self = watch.get()](std::stop_token) {
+    self->poll();
+    return kTimelineLookMs;
+  });
+  return watch;
+}
+
+TimelineWatch::~TimelineWatch() {
+  task_.stop();
+  if (started_) poll();
+}
+
+absl::Status TimelineWatch::look(base::Deadline deadline) {
+  auto connection = std::move(connection_);  // kept only when all went well
+  if (connection == nullptr || !connection->alive()) {
+    BOOKSTORE_ASSIGN_OR_RETURN(connection, postgres::Connection::open(conninfo_, clock_, deadline));
+  }
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, connection->query(kTimelineOfSystem, {}, deadline));
+  const std::filesystem::path file = folder_ / ("database-" + rows[0].text("system") + ".timeline");
+  const std::string now = rows[0].text("timeline");
+  const std::string newest = base::read_file(file).value_or("");
+  if (now < newest) {
+    return absl::FailedPreconditionError(absl::StrCat(
+        connection->server(),
+        " is a former primary: another server was promoted since, and has the later orders. Start "
+        "that one and name it in --database (docs/database-standby.md). Only if it is lost for "
+        "good, "
+        "with those orders, remove ",
+        file.string()));
+  }
+  if (now > newest) BOOKSTORE_RETURN_IF_ERROR(base::write_file(file, now));
+  connection_ = std::move(connection);
+  return absl::OkStatus();
+}
+
+// Ignores errors: /readyz reports an unavailable database, and the next poll retries.
+void TimelineWatch::poll() {
+  look(base::Deadline::after(clock_, kTimelineLookMs)).IgnoreError();
+}
+
+}  // namespace bookstore::platform

@@ -1,0 +1,153 @@
+#include "platform/service_specs.h"
+
+#include <algorithm>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "platform/certificates.h"
+#include "platform/cluster_bootstrap.h"
+#include "platform/os/ports.h"
+#include "platform/state/install_paths.h"
+
+namespace bookstore::platform {
+
+namespace {
+
+constexpr uint16_t kExecutorPort = 7201;
+constexpr uint16_t kPortsBetweenCheckers = 10;
+
+// What a process is to the others, whichever of several it is.
+std::string role_of(const ServiceName& service) {
+  return service.name.substr(0, service.name.find('-'));
+}
+
+// One alone has no number.
+std::vector<ServiceName> instances(const std::string& role, const std::string& binary,
+                                   uint16_t first_port, int count) {
+  std::vector<ServiceName> all;
+  for (int instance = 1; instance <= count; ++instance) {
+    const int port = first_port == 0 ? 0 : first_port + (instance - 1) * kPortsBetweenCheckers;
+    all.push_back({count == 1 ? role : absl::StrCat(role, "-", instance), binary,
+                   static_cast<uint16_t>(port), instance});
+  }
+  return all;
+}
+
+// Of several instances each has a name of its own in vector clocks, and fraud detections tell one
+// another what they count.
+void add_instance(const ServiceName& service, std::vector<std::string>& argv) {
+  argv.insert(argv.end(), {"--clock-host", service.name});
+  if (service.binary == "fraud_detection") argv.push_back("--shared-counters");
+}
+
+// What distinguishes one member of the order executor from the others.
+void add_member(const ServiceName& service, const Endpoints& endpoints, const StateDir& state,
+                std::vector<std::string>& argv) {
+  std::vector<std::string> members;
+  for (int member = 1; member <= endpoints.executors(); ++member) {
+    members.push_back(absl::StrCat(member, "=", endpoints.grpc_address(executor_name(member))));
+  }
+  argv.insert(argv.end(), {"--member", std::to_string(service.instance), "--members",
+                           absl::StrJoin(members, ","), "--group", state.short_name()});
+}
+
+// Of which there may be several instances; each has the certificate of its role.
+void add_certificate(const ServiceName& service, const Endpoints& endpoints,
+                     std::vector<std::string>& environment) {
+  const auto files = certificate_files(endpoints.certificates, role_of(service));
+  environment.insert(environment.end(), {"BOOKSTORE_TLS_CA=" + files.authorities,
+                                         "BOOKSTORE_TLS_CERTIFICATE=" + files.certificate});
+}
+
+}  // namespace
+
+std::vector<std::vector<ServiceName>> service_groups(const Endpoints& endpoints) {
+  return service_groups({.orchestrators = endpoints.orchestrators,
+                         .executors = std::max(endpoints.executors(), 1),
+                         .checkers = endpoints.checkers()});
+}
+
+std::vector<std::vector<ServiceName>> service_groups(const ServiceCounts& counts) {
+  std::vector<ServiceName> members;
+  for (int member = 1; member <= counts.executors; ++member) {
+    members.push_back({executor_name(member), "order_executor",
+                       static_cast<uint16_t>(kExecutorPort + member - 1), member});
+  }
+  std::vector<ServiceName> first =
+      instances("verification", "transaction_verification", 7101, counts.checkers);
+  const std::vector<ServiceName> frauds =
+      instances("fraud", "fraud_detection", 7102, counts.checkers);
+  first.insert(first.end(), frauds.begin(), frauds.end());
+  first.insert(first.end(), {{"suggestions", "suggestions", 7103},
+                             {"inventory", "inventory", 7104},
+                             {"payment", "payment", 7105}});
+  return {std::move(first), std::move(members),
+          instances("orchestrator", "orchestrator", 0, counts.orchestrators)};
+}
+
+std::map<std::string, uint16_t> default_ports(const ServiceCounts& counts) {
+  std::map<std::string, uint16_t> ports;
+  for (const auto& group : service_groups(counts))
+    for (const ServiceName& service : group)
+      if (service.port != 0) ports[service.name] = service.port;
+  return ports;
+}
+
+// An accepted order goes before a new one. Where all share the processors, a flood of shoppers
+// would else keep those waiting who have bought (docs/adr/0048-accepted-orders-go-first.md).
+constexpr int kChecksOrders = 8;
+
+ServiceSpec service_spec(const ServiceName& service, const Endpoints& endpoints,
+                         const StateDir& state, const std::filesystem::path& model) {
+  ServiceSpec spec{.name = service.name};
+  spec.child.argv = {(binary_folder() / service.binary).string(), "--listen"};
+  if (service.port == 0) {
+    // A browser may take either address of `localhost`, so both are served.
+    spec.child.argv.insert(spec.child.argv.end(),
+                           {"localhost:" + std::to_string(endpoints.http_port_of(service.instance)),
+                            "--clock-host", "orchestrator-" + std::to_string(service.instance)});
+  } else {
+    spec.child.argv.insert(spec.child.argv.end(),
+                           {endpoints.grpc_address(service.name), "--metrics-listen",
+                            endpoints.metrics_address(service.name)});
+  }
+  spec.child.environment = {"BOOKSTORE_DATABASE=" + endpoints.database,
+                            "BOOKSTORE_KEY_FILE=" + endpoints.key_file,
+                            "BOOKSTORE_MODEL=" + model.string(),
+                            "BOOKSTORE_DATA=" + (state.path() / service.name).string()};
+  if (service.port == 0) {
+    spec.child.environment.push_back("BOOKSTORE_ADMIN_TOKEN_FILE=" + endpoints.admin_token_file);
+    spec.child.environment.push_back("BOOKSTORE_LOGS=" + state.logs().string());
+  }
+  if (!endpoints.certificates.empty()) add_certificate(service, endpoints, spec.child.environment);
+  if (service.binary == "order_executor") {
+    add_member(service, endpoints, state, spec.child.argv);
+    // The first founds the group once. When it loses its folder later and starts again, it must not
+    // found another beside those who have the orders, and accept new ones alone.
+    spec.more_arguments = [folder = state.path(), member = service.instance] {
+      return executor_joins(StateDir(folder), member) ? std::vector<std::string>{"--join"}
+                                                      : std::vector<std::string>{};
+    };
+  }
+  spec.child.waits_its_turn = true;
+  const bool checks =
+      service.binary == "transaction_verification" || service.binary == "fraud_detection";
+  if (checks || service.binary == "suggestions") spec.child.niceness = kChecksOrders;
+  if (checks && endpoints.checkers() > 1) add_instance(service, spec.child.argv);
+  for (const char* role :
+       {"verification", "fraud", "suggestions", "inventory", "payment", "executor"}) {
+    const std::string addresses = endpoints.grpc_addresses(role);
+    if (addresses.empty()) continue;
+    spec.child.environment.push_back(
+        absl::StrCat("BOOKSTORE_", absl::AsciiStrToUpper(role), "=", addresses));
+  }
+  return spec;
+}
+
+uint16_t readiness_port(const ServiceName& service, const Endpoints& endpoints) {
+  if (service.port == 0) return endpoints.http_port_of(service.instance);
+  return static_cast<uint16_t>(endpoints.grpc.at(service.name) + kMetricsPortOffset);
+}
+
+}  // namespace bookstore::platform

@@ -1,0 +1,160 @@
+#include "platform/state/endpoints.h"
+
+#include <algorithm>
+#include <charconv>
+
+#include "absl/strings/str_cat.h"
+#include "base/check.h"
+#include "base/file.h"
+#include "base/status.h"
+#include "json/json.h"
+#include "platform/os/ports.h"
+#include "platform/state/install_paths.h"
+
+namespace bookstore::platform {
+namespace {
+
+constexpr char kHost[] = "127.0.0.1:";
+
+absl::Status damaged(const std::filesystem::path& path) {
+  return absl::DataLossError(path.string() +
+                             " is damaged; the next './bookstore up' writes it anew");
+}
+
+// The number after the last colon; 0 when there is none.
+uint16_t port_of(const json::Value* address) {
+  if (address == nullptr || !address->is_string()) return 0;
+  const std::string_view text = address->get_string();
+  const size_t colon = text.rfind(':');
+  uint16_t port = 0;
+  if (colon != std::string_view::npos)
+    std::from_chars(text.data() + colon + 1, text.data() + text.size(), port);
+  return port;
+}
+
+std::string text_of(const json::Value* value) {
+  return value != nullptr && value->is_string() ? std::string(value->get_string()) : std::string();
+}
+
+}  // namespace
+
+int Endpoints::instances_of(std::string_view service) const {
+  return static_cast<int>(std::count_if(grpc.begin(), grpc.end(), [service](const auto& instance) {
+    return instance.first.starts_with(service);
+  }));
+}
+
+int Endpoints::executors() const {
+  return instances_of("executor");
+}
+
+int Endpoints::checkers() const {
+  return std::max(1, instances_of("fraud"));
+}
+
+std::string Endpoints::grpc_address(const std::string& service) const {
+  const auto port = grpc.find(service);
+  BOOKSTORE_CHECK(port != grpc.end(), service);
+  return kHost + std::to_string(port->second);
+}
+
+std::string Endpoints::grpc_addresses(const std::string& service) const {
+  std::string addresses;
+  for (const auto& [name, port] : grpc) {
+    if (name != service && !name.starts_with(service + "-")) continue;
+    absl::StrAppend(&addresses, addresses.empty() ? "" : ",", kHost, port);
+  }
+  return addresses;
+}
+
+std::string Endpoints::metrics_address(const std::string& service) const {
+  const auto port = grpc.find(service);
+  BOOKSTORE_CHECK(port != grpc.end(), service);
+  return kHost + std::to_string(port->second + kMetricsPortOffset);
+}
+
+std::string Endpoints::failure_policy_file() const {
+  return failure_policy.empty() ? (project_root() / "data" / "failure_policy.json").string()
+                                : failure_policy;
+}
+
+uint16_t Endpoints::http_port_of(int instance) const {
+  BOOKSTORE_CHECK(1 <= instance && instance <= orchestrators, "orchestrator ", instance);
+  return static_cast<uint16_t>(http_port + instance - 1);
+}
+
+std::string Endpoints::http_address(int instance) const {
+  return kHost + std::to_string(http_port_of(instance));
+}
+
+std::string Endpoints::http_url(int instance) const {
+  return "http://" + http_address(instance);
+}
+
+absl::Status write_endpoints(const std::filesystem::path& path, const Endpoints& endpoints) {
+  json::Object services;
+  for (const auto& [name, port] : endpoints.grpc)
+    services[name] = json::Object{{"grpc", endpoints.grpc_address(name)},
+                                  {"metrics", endpoints.metrics_address(name)}};
+  json::Array orchestrators;
+  for (int instance = 1; instance <= endpoints.orchestrators; ++instance)
+    orchestrators.emplace_back(endpoints.http_url(instance));
+  json::Object document{{"http", endpoints.http_url()},
+                        {"orchestrators", orchestrators},
+                        {"database", endpoints.database},
+                        {"key_file", endpoints.key_file},
+                        {"admin_token_file", endpoints.admin_token_file},
+                        {"precision", endpoints.precision},
+                        {"services", services}};
+  if (!endpoints.certificates.empty()) document["certificates"] = endpoints.certificates;
+  if (!endpoints.failure_policy.empty()) document["failure_policy"] = endpoints.failure_policy;
+  document["database_is_outside"] = endpoints.database_is_outside;
+  document["options"] = json::Array(endpoints.options.begin(), endpoints.options.end());
+  return base::write_file(path, json::write(document) + "\n", {.mode = 0600});
+}
+
+absl::StatusOr<Endpoints> read_endpoints(const std::filesystem::path& path) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const std::string text, base::read_file(path));
+  const auto document = json::parse(text);
+  if (!document.ok() || !document->is_object()) return damaged(path);
+  const json::Object& object = document->get_object();
+  const json::Value* database_is_outside = object.if_contains("database_is_outside");
+  if (database_is_outside == nullptr && object.contains("database")) {
+    return absl::FailedPreconditionError(
+        path.string() + " has an unsupported format: an older version wrote this state folder");
+  }
+  if (database_is_outside == nullptr) return damaged(path);
+  Endpoints endpoints{.http_port = port_of(object.if_contains("http")),
+                      .database = text_of(object.if_contains("database")),
+                      .database_is_outside = *database_is_outside == true,
+                      .key_file = text_of(object.if_contains("key_file")),
+                      .admin_token_file = text_of(object.if_contains("admin_token_file")),
+                      .certificates = text_of(object.if_contains("certificates")),
+                      .failure_policy = text_of(object.if_contains("failure_policy"))};
+  endpoints.precision = text_of(object.if_contains("precision"));
+  if (const json::Value* options = object.if_contains("options"); options && options->is_array())
+    for (const json::Value& option : options->get_array())
+      endpoints.options.push_back(text_of(&option));
+  // Each is the one before plus one, so their number says all.
+  const json::Value* orchestrators = object.if_contains("orchestrators");
+  if (orchestrators != nullptr && orchestrators->is_array() && !orchestrators->get_array().empty())
+    endpoints.orchestrators = static_cast<int>(orchestrators->get_array().size());
+  const json::Value* services = object.if_contains("services");
+  if (endpoints.http_port == 0 || services == nullptr || !services->is_object())
+    return damaged(path);
+  for (const auto& entry : services->get_object()) {
+    if (!entry.value().is_object()) return damaged(path);
+    endpoints.grpc[std::string(entry.key())] =
+        port_of(entry.value().get_object().if_contains("grpc"));
+  }
+  return endpoints;
+}
+
+absl::StatusOr<Endpoints> running_endpoints(const StateDir& state) {
+  if (!running_supervisor(state).has_value())
+    return absl::FailedPreconditionError("no platform runs in " + state.path().string() +
+                                         "; './bookstore up' starts one");
+  return read_endpoints(state.endpoints());
+}
+
+}  // namespace bookstore::platform

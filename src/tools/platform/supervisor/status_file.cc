@@ -1,0 +1,96 @@
+#include "platform/supervisor/status_file.h"
+
+#include "base/file.h"
+#include "base/status.h"
+#include "json/json.h"
+
+namespace bookstore::platform {
+namespace {
+
+ServiceState state_named(std::string_view name) {
+  for (const ServiceState state : {ServiceState::kRunning, ServiceState::kWaiting,
+                                   ServiceState::kStopping, ServiceState::kStopped})
+    if (name_of(state) == name) return state;
+  return ServiceState::kStopped;
+}
+
+int64_t number(const json::Object& object, const char* key) {
+  const json::Value* value = object.if_contains(key);
+  return value != nullptr && value->is_int64() ? value->get_int64() : 0;
+}
+
+std::string text(const json::Object& object, const char* key) {
+  const json::Value* value = object.if_contains(key);
+  return value != nullptr && value->is_string() ? std::string(value->get_string()) : std::string();
+}
+
+json::Array to_json(const std::vector<std::string>& list) {
+  json::Array array;
+  for (const std::string& each : list) array.emplace_back(each);
+  return array;
+}
+
+std::vector<std::string> texts(const json::Object& object, const char* key) {
+  std::vector<std::string> found;
+  const json::Value* value = object.if_contains(key);
+  if (value == nullptr || !value->is_array()) return found;
+  for (const json::Value& each : value->get_array())
+    if (each.is_string()) found.emplace_back(each.get_string());
+  return found;
+}
+
+}  // namespace
+
+absl::Status write_status_file(const std::filesystem::path& path, const PlatformStatus& status) {
+  json::Array services;
+  for (const ServiceView& service : status.services)
+    services.push_back(json::Object{{"name", service.name},
+                                    {"state", name_of(service.state)},
+                                    {"pid", service.pid},
+                                    {"restarts", service.ends},
+                                    {"last_exit", service.last_exit},
+                                    {"since_ms", service.since_ms}});
+  // Not durable: the supervisor thread rewrites this file on every state change and must not block
+  // on fsync.
+  return base::write_file(
+      path,
+      json::write(json::Object{{"pid", status.supervisor},
+                               {"services", services},
+                               {"allowed_origins", to_json(status.allowed_origins)},
+                               {"trusted_proxies", to_json(status.trusted_proxies)}}) +
+          "\n",
+      {.durable = false});
+}
+
+absl::StatusOr<PlatformStatus> read_status_file(const std::filesystem::path& path) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const std::string content, base::read_file(path));
+  BOOKSTORE_ASSIGN_OR_RETURN(const json::Value document, json::parse(content));
+  const json::Object* object = document.if_object();
+  const json::Value* services = object != nullptr ? object->if_contains("services") : nullptr;
+  if (services == nullptr || !services->is_array())
+    return absl::DataLossError(path.string() + " is damaged");
+  PlatformStatus status{.supervisor = static_cast<pid_t>(number(*object, "pid")),
+                        .allowed_origins = texts(*object, "allowed_origins"),
+                        .trusted_proxies = texts(*object, "trusted_proxies")};
+  for (const json::Value& entry : services->get_array()) {
+    const json::Object* service = entry.if_object();
+    if (service == nullptr) return absl::DataLossError(path.string() + " is damaged");
+    status.services.push_back({.name = text(*service, "name"),
+                               .state = state_named(text(*service, "state")),
+                               .pid = static_cast<pid_t>(number(*service, "pid")),
+                               .ends = static_cast<int>(number(*service, "restarts")),
+                               .last_exit = text(*service, "last_exit"),
+                               .since_ms = number(*service, "since_ms")});
+  }
+  return status;
+}
+
+pid_t pid_in_status_file(const std::filesystem::path& path, std::string_view service) {
+  const auto status = read_status_file(path);
+  if (!status.ok()) return -1;
+  for (const ServiceView& view : status->services)
+    if (view.name == service) return view.pid;
+  return -1;
+}
+
+}  // namespace bookstore::platform

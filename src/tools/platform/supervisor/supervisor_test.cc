@@ -1,0 +1,200 @@
+#include "platform/supervisor/supervisor.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <atomic>
+#include <csignal>
+#include <filesystem>
+#include <fstream>
+
+#include "base/clock.h"
+#include "base/status.h"
+#include "platform/wait_ready.h"
+
+namespace bookstore::platform {
+namespace {
+
+namespace fs = std::filesystem;
+
+class SupervisorTest : public testing::Test {
+ protected:
+  SupervisorTest()
+      : folder_(fs::temp_directory_path() / ("supervisor_test." + std::to_string(getpid()))) {
+    fs::create_directories(folder_);
+  }
+  ~SupervisorTest() override { fs::remove_all(folder_); }
+
+  ServiceSpec service(const std::string& name, const std::string& script) const {
+    return {.name = name, .child = {.argv = {"/bin/sh", "-c", script}}};
+  }
+  base::Deadline soon() const { return base::Deadline::after(clock_, 20'000); }
+
+  const fs::path folder_;
+  const base::SystemClock clock_;
+  base::SeededRandom random_{1};
+  LogBook logs_{folder_};
+};
+
+// A shell that waits for its standard input would end at once: it is /dev/null. `tail -f` stays.
+constexpr char kStays[] = "exec tail -f /dev/null";
+
+TEST_F(SupervisorTest, AKilledServiceIsStartedAgainAndTheOthersAreLeftAlone) {
+  Supervisor supervisor(logs_, clock_, random_);
+  supervisor.start(service("victim", kStays));
+  supervisor.start(service("other", kStays));
+  const auto running = [](const ServiceView& view) { return view.state == ServiceState::kRunning; };
+  ASSERT_TRUE(supervisor.wait("victim", running, soon()));
+  ASSERT_TRUE(supervisor.wait("other", running, soon()));
+  const pid_t first = supervisor.service("victim").pid;
+  const pid_t other = supervisor.service("other").pid;
+
+  kill(first, SIGKILL);
+  ASSERT_TRUE(supervisor.wait(
+      "victim", [&](const ServiceView& view) { return running(view) && view.pid != first; },
+      soon()));
+  EXPECT_EQ(supervisor.service("victim").ends, 1);
+  EXPECT_EQ(supervisor.service("victim").last_exit, "killed by signal 9 (Killed)");
+  EXPECT_EQ(supervisor.service("other").pid, other);
+  std::ifstream log(folder_ / "victim.log");
+  std::string line;
+  std::getline(log, line);
+  EXPECT_THAT(line, testing::MatchesRegex("-- 20.*T.*Z killed by signal 9 .Killed.; starting it "
+                                          "again in .*"));
+}
+
+TEST_F(SupervisorTest, StartFailureQuotesErrorLineInsteadOfLastLine) {
+  sigset_t original_mask;
+  pthread_sigmask(SIG_SETMASK, nullptr, &original_mask);
+  StopSignal stop;
+  pthread_sigmask(SIG_SETMASK, &original_mask, nullptr);  // later tests must remain interruptible
+  Supervisor supervisor(logs_, clock_, random_);
+  supervisor.start(service("fraud",
+                           "echo ts=T level=error event=stopping reason=wrong_key; "
+                           "echo ts=T level=info event=drained ms=15; exit 1"));
+  const absl::Status status = wait_for_service(
+      "fraud", [] { return false; }, supervisor, logs_, stop, clock_, soon());
+  EXPECT_EQ(base::str(status.message()),
+            "fraud did not start (exit code 1): ts=T level=error event=stopping reason=wrong_key");
+}
+
+TEST_F(SupervisorTest, AServiceThatCannotRunKeepsItsLastWords) {
+  Supervisor supervisor(logs_, clock_, random_);
+  supervisor.start(service("broken", "echo the model file is wrong; exit 1"));
+  ASSERT_TRUE(supervisor.wait(
+      "broken", [](const ServiceView& view) { return view.ends >= 2; }, soon()));
+  EXPECT_EQ(logs_.last_line("broken"), "the model file is wrong");
+  EXPECT_EQ(supervisor.service("broken").last_exit, "exit code 1");
+  supervisor.stop({"broken"});
+  EXPECT_EQ(supervisor.service("broken").state, ServiceState::kStopped);
+}
+
+TEST_F(SupervisorTest, AStoppedServiceIsAskedFirstAndStaysDown) {
+  Supervisor supervisor(logs_, clock_, random_);
+  supervisor.start(service(
+      "polite",
+      "trap 'echo drained; exit 0' TERM; echo up; while :; do tail -f /dev/null & wait; done"));
+  while (logs_.last_line("polite") != "up")
+    ASSERT_FALSE(supervisor.wait(
+        "polite", [](const ServiceView& view) { return view.ends > 0; },
+        base::Deadline::after(clock_, 1)));
+  supervisor.stop({"polite"});
+  EXPECT_EQ(logs_.last_line("polite"), "drained");
+  EXPECT_EQ(supervisor.service("polite").state, ServiceState::kStopped);
+  EXPECT_EQ(supervisor.service("polite").ends, 0);
+}
+
+TEST_F(SupervisorTest, AServiceThatIgnoresTheRequestIsKilledAfterItsGrace) {
+  Supervisor supervisor(logs_, clock_, random_);
+  ServiceSpec stubborn =
+      service("stubborn", "trap '' TERM; echo up; while :; do read x; done < /dev/zero");
+  stubborn.stop_grace_ms = 10;
+  supervisor.start(stubborn);
+  ASSERT_TRUE(supervisor.wait(
+      "stubborn", [](const ServiceView& view) { return view.pid > 0; }, soon()));
+  supervisor.stop({"stubborn"});
+  EXPECT_EQ(supervisor.service("stubborn").state, ServiceState::kStopped);
+}
+
+TEST_F(SupervisorTest, NothingStartsBeforeWhatIsLeftOfTheLastRunHasEnded) {
+  Supervisor supervisor(logs_, clock_, random_);
+  std::atomic<int> asked = 0;
+  ServiceSpec database = service("database", kStays);
+  database.may_start = [&asked] { return ++asked >= 3; };
+  supervisor.start(database);
+  ASSERT_TRUE(supervisor.wait(
+      "database", [](const ServiceView& view) { return view.pid > 0; }, soon()));
+  EXPECT_EQ(asked, 3);
+}
+
+TEST_F(SupervisorTest, ArgumentsThatDependOnWhatIsThereAreAskedForAtEachStart) {
+  Supervisor supervisor(logs_, clock_, random_);
+  std::atomic<int> asked = 0;
+  ServiceSpec patient = service("patient", "exit");
+  patient.child.argv = {"/bin/sh"};
+  patient.more_arguments = [&asked]() -> std::vector<std::string> {
+    return {"-c", ++asked == 1 ? "exit 7" : "exec tail -f /dev/null"};
+  };
+  supervisor.start(patient);
+  ASSERT_TRUE(supervisor.wait(
+      "patient", [](const ServiceView& view) { return view.pid > 0 && view.ends == 1; }, soon()));
+  EXPECT_EQ(supervisor.service("patient").last_exit, "exit code 7");
+}
+
+TEST_F(SupervisorTest, EveryChangeIsToldToTheListener) {
+  std::atomic<bool> seen_running = false;
+  std::atomic<bool> seen_stopped = false;
+  {
+    Supervisor supervisor(logs_, clock_, random_);
+    supervisor.on_change([&](const std::vector<ServiceView>& views) {
+      for (const ServiceView& view : views) {
+        if (view.state == ServiceState::kRunning) seen_running = true;
+        if (view.state == ServiceState::kStopped) seen_stopped = true;
+      }
+    });
+    supervisor.start(service("one", kStays));
+    ASSERT_TRUE(supervisor.wait(
+        "one", [](const ServiceView& view) { return view.pid > 0; }, soon()));
+    supervisor.stop({"one"});
+  }
+  EXPECT_TRUE(seen_running);
+  EXPECT_TRUE(seen_stopped);
+}
+
+TEST(RestartDelay, ConsecutiveFailuresDoubleDelayUpToMaximum) {
+  base::SeededRandom random(1);
+  for (const base::DurationMs max_ms : {base::DurationMs{200}, kRestartDelayMaxMs}) {
+    base::DurationMs nominal_ms = kRestartDelayMinMs;
+    int64_t failures = 0;
+    for (int i = 0; i < 40; ++i) {
+      const base::DurationMs delay_ms = next_restart_delay_ms(failures, 0, max_ms, random);
+      EXPECT_GE(delay_ms, nominal_ms / 2) << "failure " << i;
+      EXPECT_LE(delay_ms, nominal_ms) << "failure " << i;
+      nominal_ms = std::min(max_ms, 2 * nominal_ms);
+    }
+  }
+}
+
+TEST(RestartDelay, StableRunResetsDelayToMinimum) {
+  base::SeededRandom random(2);
+  int64_t failures = 8;
+  EXPECT_GT(next_restart_delay_ms(failures, kStableAfterMs - 1, kRestartDelayMaxMs, random),
+            kRestartDelayMinMs);
+  EXPECT_LE(next_restart_delay_ms(failures, kStableAfterMs, kRestartDelayMaxMs, random),
+            kRestartDelayMinMs);
+}
+
+TEST(RestartDelay, SimultaneousFailuresGetDifferentDelays) {
+  base::SeededRandom random(3);
+  int64_t first = 0;
+  int64_t second = 0;
+  int different = 0;
+  for (int i = 0; i < 10; ++i) {
+    different += next_restart_delay_ms(first, 0, kRestartDelayMaxMs, random) !=
+                 next_restart_delay_ms(second, 0, kRestartDelayMaxMs, random);
+  }
+  EXPECT_GE(different, 8);
+}
+
+}  // namespace
+}  // namespace bookstore::platform

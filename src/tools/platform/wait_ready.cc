@@ -1,0 +1,56 @@
+#include "platform/wait_ready.h"
+
+#include "base/status.h"
+
+namespace bookstore::platform {
+namespace {
+
+// A starting process tells nobody when it is ready, so it is asked, this often.
+constexpr base::DurationMs kAskEveryMs = 25;
+// A server whose supervisor was killed is told so by the kernel and begins to stop at once.
+constexpr base::DurationMs kPredecessorMs = 3'000;
+
+// Nothing is started while another server runs on the same data.
+absl::Status wait_for_turn(const PrivatePostgres& database, const Supervisor& supervisor,
+                           StopSignal& stop, const base::Clock& clock, base::Deadline deadline) {
+  const base::Deadline patience = base::Deadline::after(clock, kPredecessorMs);
+  for (;;) {
+    const ServiceView view = supervisor.service("postgres");
+    if (view.state != ServiceState::kWaiting || view.ends > 0) return absl::OkStatus();
+    if (patience.passed(clock)) BOOKSTORE_RETURN_IF_ERROR(database.check_alone());
+    if (deadline.passed(clock))
+      return absl::DeadlineExceededError("the database of the last run does not stop in time");
+    if (stop.wait_ms(kAskEveryMs)) return absl::CancelledError("stopped while starting");
+  }
+}
+
+}  // namespace
+
+absl::Status wait_for_service(const std::string& service, const std::function<bool()>& ready,
+                              const Supervisor& supervisor, const LogBook& logs, StopSignal& stop,
+                              const base::Clock& clock, base::Deadline deadline) {
+  for (;;) {
+    if (ready()) return absl::OkStatus();
+    const ServiceView view = supervisor.service(service);
+    if (view.ends > 0)
+      return absl::FailedPreconditionError(service + " did not start (" + view.last_exit +
+                                           "): " + logs.failure_line(service));
+    if (deadline.passed(clock))
+      return absl::DeadlineExceededError(
+          service + " is not ready in time; its last words: " + logs.last_line(service));
+    if (stop.wait_ms(kAskEveryMs)) return absl::CancelledError("stopped while starting");
+  }
+}
+
+absl::Status wait_for_postgres(const PrivatePostgres& database, const Supervisor& supervisor,
+                               const LogBook& logs, StopSignal& stop, const base::Clock& clock,
+                               base::Deadline deadline) {
+  BOOKSTORE_RETURN_IF_ERROR(wait_for_turn(database, supervisor, stop, clock, deadline));
+  const auto accepts = [&] {
+    const pid_t postmaster = supervisor.service("postgres").pid;
+    return postmaster > 0 && database.accepts(postmaster);
+  };
+  return wait_for_service("postgres", accepts, supervisor, logs, stop, clock, deadline);
+}
+
+}  // namespace bookstore::platform

@@ -1,0 +1,276 @@
+#include "tests/conformance/tokenizer/check.h"
+
+#include <cstdlib>
+#include <fstream>
+#include <random>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "base/status.h"
+#include "base/text/utf8.h"
+#include "embedding/loading/model_files.h"
+#include "json/json.h"
+#include "platform/state/install_paths.h"
+#include "terminal/console.h"
+#include "tests/conformance/tokenizer/comparison.h"
+#include "tests/conformance/tokenizer/texts.h"
+
+namespace bookstore::conformance {
+namespace {
+
+namespace fs = std::filesystem;
+using embedding::SpecialTokens;
+using embedding::TokeniserOptions;
+
+constexpr int kSomethingIsWrong = 2;
+// How many of the lines the other settings, and each vocabulary of our own making, get.
+constexpr uint64_t kSliceOf = 50;
+constexpr size_t kOwnVocabularies = 3;
+constexpr char32_t kCodePoints = 0x110000;
+
+struct Findings {
+  std::vector<ComparedTexts> kinds;
+  std::vector<TokeniserDifference> differences;
+
+  uint64_t different() const {
+    uint64_t sum = 0;
+    for (const ComparedTexts& kind : kinds) sum += kind.differences;
+    return sum;
+  }
+  uint64_t texts() const {
+    uint64_t sum = 0;
+    for (const ComparedTexts& kind : kinds) sum += kind.texts;
+    return sum;
+  }
+};
+
+// Collects what one comparison finds after another.
+class Collector {
+ public:
+  Collector(TokeniserComparison& comparison, Findings& findings)
+      : comparison_(comparison), findings_(findings) {}
+
+  void compare(const std::string& what, const TokeniserCall& call, uint64_t count,
+               const TokeniserComparison::Texts& text) {
+    if (!status_.ok()) return;
+    auto kind = comparison_.compare(what, call, count, text);
+    if (kind.ok()) {
+      findings_.kinds.push_back(std::move(*kind));
+    } else {
+      status_ = kind.status();
+    }
+  }
+  absl::Status finish() {
+    const auto& found = comparison_.differences();
+    findings_.differences.insert(findings_.differences.end(), found.begin(), found.end());
+    return status_;
+  }
+
+ private:
+  TokeniserComparison& comparison_;
+  Findings& findings_;
+  absl::Status status_;
+};
+
+// Alone, inside a word, between words.
+struct Context {
+  const char* name;
+  const char* before;
+  const char* after;
+};
+constexpr Context kContexts[] = {{"code points, alone", "", ""},
+                                 {"code points, inside a word", "book", "shop"},
+                                 {"code points, between words", "a book ", " shop"}};
+
+void compare_code_points(Collector& collector, size_t length_max, uint64_t step) {
+  for (const Context& context : kContexts) {
+    collector.compare(context.name, {.length_max = length_max}, kCodePoints / step,
+                      [&](uint64_t number) -> std::optional<std::string> {
+                        const auto c = static_cast<char32_t>(number * step);
+                        if (c >= 0xD800 && c <= 0xDFFF) return std::nullopt;
+                        std::string text = context.before;
+                        base::utf8::append(c, text);
+                        return text + context.after;
+                      });
+  }
+}
+
+std::string describe(const TokeniserOptions& options) {
+  std::string text = options.lowers_case ? "lines, lower case" : "lines, case kept";
+  text += options.strips_accents ? ", no accents" : ", accents";
+  return text + (options.spaces_cjk ? "" : ", CJK joined");
+}
+
+void compare_lines(Collector& collector, const TokeniserTexts& texts, size_t length_max,
+                   uint64_t lines) {
+  const auto line = [&](uint64_t number) { return std::optional(texts.text(number)); };
+  collector.compare("generated lines", {.length_max = length_max}, lines, line);
+  collector.compare("the same, special tokens as text",
+                    {.specials = SpecialTokens::kAsText, .length_max = length_max}, lines,
+                    [&](uint64_t number) -> std::optional<std::string> {
+                      std::string text = texts.text(number);
+                      if (text.find('[') == text.npos) return std::nullopt;
+                      return text;
+                    });
+  for (unsigned bits = 0; bits < 8; ++bits) {
+    const TokeniserOptions options{
+        .spaces_cjk = (bits & 1) == 0, .strips_accents = (bits & 2) == 0, .lowers_case = bits < 4};
+    // Short, so that the cut falls everywhere.
+    collector.compare(describe(options), {.options = options, .length_max = 24}, lines / kSliceOf,
+                      [&, first = lines + bits * lines](uint64_t number) {
+                        return std::optional(texts.text(first + number));
+                      });
+  }
+}
+
+// A folder that goes with it.
+class TemporaryFolder {
+ public:
+  TemporaryFolder() {
+    std::string pattern = (fs::temp_directory_path() / "bookstore-check-XXXXXX").string();
+    if (::mkdtemp(pattern.data()) != nullptr) path_ = pattern;
+  }
+  ~TemporaryFolder() {
+    std::error_code ignored;
+    if (!path_.empty()) fs::remove_all(path_, ignored);
+  }
+  TemporaryFolder(const TemporaryFolder&) = delete;
+  TemporaryFolder& operator=(const TemporaryFolder&) = delete;
+  const fs::path& path() const { return path_; }
+
+ private:
+  fs::path path_;
+};
+
+// A tenth of the tokens, so that words fall apart in other places, or not at all.
+std::vector<std::string> thin_out(const std::vector<std::string>& tokens, uint64_t seed) {
+  std::mt19937_64 engine(seed);
+  std::vector<std::string> kept = {"[PAD]", "[UNK]", "[CLS]", "[SEP]", "[MASK]"};
+  const std::vector<std::string> specials = kept;
+  for (const std::string& token : tokens) {
+    if (std::find(specials.begin(), specials.end(), token) != specials.end()) continue;
+    const size_t letters = base::utf8::count(token);
+    if (engine() % 10 == 0 || (letters <= 3 && engine() % 2 == 0)) kept.push_back(token);
+  }
+  return kept;
+}
+
+class Check {
+ public:
+  explicit Check(const CheckTokeniserOptions& options) : options_(options), console_(stderr) {}
+
+  absl::StatusOr<Findings> run() {
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto files, embedding::ModelFiles::open(options_.model));
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto config, files.config());
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto use, files.texts(config, length_max_));
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto tokens, files.tokens());
+    length_max_ = use.tokens_max;
+    Findings findings;
+    BOOKSTORE_RETURN_IF_ERROR(compare_model(tokens, use.options, findings));
+    for (size_t i = 0; i < kOwnVocabularies; ++i) {
+      BOOKSTORE_RETURN_IF_ERROR(compare_own(thin_out(tokens, options_.seed + i),
+                                            absl::StrCat("lines, vocabulary of ours ", i + 1),
+                                            findings));
+    }
+    return findings;
+  }
+
+ private:
+  absl::StatusOr<ReferenceTokeniser> start(const fs::path& folder) const {
+    return ReferenceTokeniser::start(
+        options_.python, platform::project_root() / "tools" / "reference_tokenizer.py", folder);
+  }
+  TokeniserComparison::Tick tick() {
+    return [this](const base::Progress& progress) { console_.progress(progress); };
+  }
+
+  absl::Status compare_model(const std::vector<std::string>& tokens, const TokeniserOptions& own,
+                             Findings& findings) {
+    BOOKSTORE_ASSIGN_OR_RETURN(auto reference, start(options_.model));
+    TokeniserComparison comparison(tokens, own, length_max_, reference, clock_, tick());
+    Collector collector(comparison, findings);
+    compare_lines(collector, TokeniserTexts(tokens, options_.seed), length_max_, options_.lines);
+    compare_code_points(collector, length_max_, options_.code_point_step);
+    return collector.finish();
+  }
+
+  absl::Status compare_own(const std::vector<std::string>& tokens, const std::string& what,
+                           Findings& findings) {
+    const TemporaryFolder folder;
+    std::ofstream file(folder.path() / "vocab.txt", std::ios::binary);
+    file << absl::StrJoin(tokens, "\n") << "\n";
+    file.close();
+    if (!file) return absl::UnavailableError("cannot write to the temporary folder");
+    BOOKSTORE_ASSIGN_OR_RETURN(auto reference, start(folder.path()));
+    TokeniserComparison comparison(tokens, {}, length_max_, reference, clock_, tick());
+    Collector collector(comparison, findings);
+    const TokeniserTexts texts(tokens, options_.seed);
+    collector.compare(what, {.length_max = length_max_}, options_.lines / kSliceOf,
+                      [&](uint64_t number) { return std::optional(texts.text(number)); });
+    return collector.finish();
+  }
+
+  const CheckTokeniserOptions& options_;
+  const base::SystemClock clock_;
+  terminal::Console console_;
+  size_t length_max_ = 256;
+};
+
+void tell(const CheckTokeniserOptions& options, const Findings& findings) {
+  terminal::Console console(stdout);
+  std::vector<std::vector<terminal::Cell>> rows;
+  for (const ComparedTexts& kind : findings.kinds) {
+    rows.push_back({{kind.what},
+                    {std::to_string(kind.texts)},
+                    {std::to_string(kind.differences),
+                     kind.differences == 0 ? terminal::Colour::kGreen : terminal::Colour::kRed},
+                    {terminal::format_duration(kind.elapsed_ms)}});
+  }
+  console.table({"texts", "compared", "different", "took"}, rows);
+  for (size_t i = 0; i < findings.differences.size() && i < options.shown_max; ++i) {
+    const TokeniserDifference& difference = findings.differences[i];
+    console.line(absl::StrCat("\n", difference.what, ": ", escape_text(difference.text),
+                              "\n  ours    ", absl::StrJoin(difference.ours, " "), "\n  theirs  ",
+                              absl::StrJoin(difference.theirs, " ")));
+  }
+  console.line(absl::StrCat(findings.texts(), " texts, ", findings.different(),
+                            " different; --seed ", options.seed, " makes the same lines again"));
+}
+
+json::Array to_json(const std::vector<embedding::TokenId>& ids) {
+  return json::Array(ids.begin(), ids.end());
+}
+
+void print_json(const CheckTokeniserOptions& options, const Findings& findings) {
+  json::Array kinds, differences;
+  for (const ComparedTexts& kind : findings.kinds) {
+    kinds.push_back(json::Object{{"texts", kind.what},
+                                 {"compared", kind.texts},
+                                 {"different", kind.differences},
+                                 {"elapsed_ms", kind.elapsed_ms}});
+  }
+  for (const TokeniserDifference& difference : findings.differences) {
+    differences.push_back(json::Object{{"texts", difference.what},
+                                       {"text", difference.text},
+                                       {"ours", to_json(difference.ours)},
+                                       {"theirs", to_json(difference.theirs)}});
+  }
+  std::puts(json::write(json::Object{{"seed", options.seed},
+                                     {"compared", findings.texts()},
+                                     {"different", findings.different()},
+                                     {"kinds", std::move(kinds)},
+                                     {"differences", std::move(differences)}})
+                .c_str());
+}
+
+}  // namespace
+
+int check_tokeniser(const CheckTokeniserOptions& options) {
+  const auto findings = Check(options).run();
+  if (!findings.ok()) return terminal::fail(findings.status());
+  if (options.as_json) print_json(options, *findings);
+  if (!options.as_json) tell(options, *findings);
+  return findings->different() == 0 ? 0 : kSomethingIsWrong;
+}
+
+}  // namespace bookstore::conformance

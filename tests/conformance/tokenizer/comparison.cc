@@ -1,0 +1,56 @@
+#include "tests/conformance/tokenizer/comparison.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/status.h"
+
+namespace bookstore::conformance {
+namespace {
+
+constexpr size_t kBatchTexts = 4096;
+constexpr size_t kKeptMax = 1000;
+
+}  // namespace
+
+absl::StatusOr<ComparedTexts> TokeniserComparison::compare(const std::string& what,
+                                                           TokeniserCall call, uint64_t count,
+                                                           const Texts& text) {
+  BOOKSTORE_ASSIGN_OR_RETURN(auto vocabulary, embedding::Vocabulary::make(tokens_));
+  const embedding::Tokeniser ours(std::move(vocabulary), call.options.value_or(options_));
+  ComparedTexts result{.what = what};
+  const base::SteadyMs started = clock_.steady_ms();
+  std::vector<std::string> batch;
+  for (uint64_t number = 0; number < count; ++number) {
+    if (auto next = text(number)) batch.push_back(std::move(*next));
+    if (batch.size() < kBatchTexts && number + 1 < count) continue;
+    BOOKSTORE_RETURN_IF_ERROR(compare_batch(ours, call, batch, result));
+    batch.clear();
+    result.elapsed_ms = clock_.steady_ms() - started;
+    tick_({what, number + 1, count, result.elapsed_ms});
+  }
+  return result;
+}
+
+absl::Status TokeniserComparison::compare_batch(const embedding::Tokeniser& ours,
+                                                const TokeniserCall& call,
+                                                const std::vector<std::string>& texts,
+                                                ComparedTexts& so_far) {
+  BOOKSTORE_RETURN_IF_ERROR(reference_.send(call, texts));
+  std::vector<std::vector<embedding::TokenId>> mine;
+  mine.reserve(texts.size());
+  for (const std::string& text : texts) {
+    mine.push_back(ours.encode(text, call.length_max, call.specials));
+  }
+  BOOKSTORE_ASSIGN_OR_RETURN(auto theirs, reference_.receive(texts.size()));
+  so_far.texts += texts.size();
+  for (size_t i = 0; i < texts.size(); ++i) {
+    if (mine[i] == theirs[i]) continue;
+    ++so_far.differences;
+    if (differences_.size() == kKeptMax) continue;
+    differences_.push_back({so_far.what, texts[i], std::move(mine[i]), std::move(theirs[i])});
+  }
+  return absl::OkStatus();
+}
+
+}  // namespace bookstore::conformance

@@ -1,0 +1,245 @@
+#include "tests/sim/invariant_checker.h"
+
+#include <algorithm>
+
+#include "absl/strings/str_cat.h"
+#include "base/bytes.h"
+
+namespace bookstore::sim {
+
+void Judge::after_step(const order_executor::Member& member, const Models& models) {
+  const raft::Core& core = member.node().core();
+  Life& life = lives_[core.id()];
+  const raft::Index committed = core.log().committed();
+  if (core.term() < life.term || committed < life.committed || member.applied() < life.applied) {
+    violated(absl::StrCat("node ", core.id(), ": term, commit or applied went back"));
+  }
+  life.term = core.term();
+  judge_member(member, models);
+  const bool leads = core.role() == raft::Role::kLeader;
+  const bool led = leads && life.role == raft::Role::kLeader && life.role_term == core.term();
+  if (leads && !led) judge_leader(core, life);
+  life.role = core.role();
+  life.role_term = core.term();
+  // Entries of earlier terms are committed with one of its own only (paper §5.4.2). In the step
+  // that elected it, it may have learnt from its voters what was committed before.
+  const raft::Term term = core.log().term(committed).value_or(0);
+  if (led && committed > life.committed && term != core.term()) {
+    violated(absl::StrCat("leader ", core.id(), " of term ", core.term(), " commits up to entry ",
+                          committed, " of term ", term));
+  }
+  if (committed > life.committed) judge_commit(core, life, models);
+  life.voters = core.tracker().config().voters;
+  life.applied = member.applied();
+  if (member.applied() > committed) {
+    violated(absl::StrCat("node ", core.id(), " applied ", member.applied(), " beyond its commit ",
+                          committed));
+  }
+}
+
+// What a restart must not change, and what a damaged log forbids.
+void Judge::judge_member(const order_executor::Member& member, const Models& models) {
+  const raft::Core& core = member.node().core();
+  const auto model = models.find(core.id());
+  const raft::HardState now = core.hard_state();
+  if (model != models.end()) {
+    const raft::HardState& durable = model->second.hard_state();
+    const bool other_vote =
+        now.term == durable.term && durable.vote != raft::kNobody && now.vote != durable.vote;
+    if (now.term < durable.term || other_vote) {
+      violated(absl::StrCat("node ", core.id(), " has forgotten its term ", durable.term,
+                            " or its vote for ", durable.vote));
+    }
+  }
+  if (core.doubt().has_value() && core.role() != raft::Role::kFollower) {
+    violated(absl::StrCat("node ", core.id(), " campaigns with a damaged log"));
+  }
+  // While a snapshot is on its way to the disk the core is ahead.
+  if (core.log().unstable().snapshot() == nullptr &&
+      core.tracker().config().state() != member.configuration()) {
+    violated(absl::StrCat("node ", core.id(), " counts on ", core.tracker().config().to_string(),
+                          " and has applied ", member.configuration().to_string()));
+  }
+}
+
+// Election safety (paper fig. 3), and leader completeness: whatever anybody knows to be committed
+// is in the new leader's log.
+void Judge::judge_leader(const raft::Core& core, const Life& life) {
+  judge_votes(core, life);
+  const auto [leader, first] = leaders_.emplace(core.term(), core.id());
+  if (!first && leader->second != core.id()) {
+    violated(absl::StrCat("two leaders of term ", core.term(), ": ", leader->second, " and ",
+                          core.id()));
+  }
+  const raft::Log& log = core.log();
+  for (raft::Index i = log.first_index(); i <= committed_.size(); ++i) {
+    if (committed_in_[i - 1] >= core.term()) break;  // by a later leader than this one
+    if (committed_[i - 1] != 0 && log.term(i) != committed_[i - 1]) {
+      violated(absl::StrCat("the leader ", core.id(), " of term ", core.term(),
+                            " lacks the committed entry ", i, " of term ", committed_[i - 1]));
+      return;
+    }
+  }
+}
+
+// A quorum of each half has voted for it, in the configuration after the step or before it.
+void Judge::judge_votes(const raft::Core& core, const Life& life) {
+  const auto won_half = [&](const raft::NodeSet& half) {
+    const auto votes = std::count_if(half.begin(), half.end(), [&](raft::NodeId id) {
+      const auto vote = votes_.find({core.term(), id});
+      return id == core.id() || (vote != votes_.end() && vote->second == core.id());
+    });
+    return half.empty() || static_cast<size_t>(votes) >= raft::majority_of(half.size());
+  };
+  const auto won = [&](const raft::JointVoters& both) {
+    return won_half(both.incoming) && won_half(both.outgoing);
+  };
+  const raft::JointVoters& voters = core.tracker().config().voters;
+  if (!won(voters) && (life.voters.incoming.empty() || !won(life.voters))) {
+    violated(absl::StrCat("node ", core.id(), " leads term ", core.term(),
+                          " without the votes of a quorum of ", voters.to_string()));
+  }
+}
+
+void Judge::judge_commit(const raft::Core& core, Life& life, const Models& models) {
+  const raft::Log& log = core.log();
+  const raft::Index from = std::max(life.committed + 1, log.first_index());
+  for (raft::Index i = from; i <= log.committed(); ++i) {
+    const raft::Term term = log.term(i).value_or(0);
+    if (i <= committed_.size()) {
+      // 0: in a snapshot, and nobody ever looked at it.
+      if (committed_[i - 1] != term && committed_[i - 1] != 0) {
+        violated(absl::StrCat("entry ", i, " is committed with term ", committed_[i - 1],
+                              " and, at ", core.id(), ", with ", term));
+        return;
+      }
+      continue;
+    }
+    committed_.resize(i, 0);
+    committed_in_.resize(i, core.term());
+    committed_[i - 1] = term;
+  }
+  if (core.role() == raft::Role::kLeader) {
+    judge_quorum(core, life, {log.term(log.committed()).value_or(0), log.committed()}, models);
+  }
+  life.committed = log.committed();
+}
+
+// What a leader commits is durable on a quorum of each half of its configuration: of the one after
+// the step, or of the one before, when what was committed has changed it at once.
+void Judge::judge_quorum(const raft::Core& core, const Life& life, raft::EntryId committed,
+                         const Models& models) {
+  const auto durable_on_quorum = [&](const raft::NodeSet& half) {
+    const auto count = std::count_if(half.begin(), half.end(), [&](raft::NodeId id) {
+      const auto model = models.find(id);
+      return model != models.end() && model->second.holds(committed);
+    });
+    return half.empty() || static_cast<size_t>(count) >= raft::majority_of(half.size());
+  };
+  const raft::JointVoters& voters = core.tracker().config().voters;
+  const auto durable = [&](const raft::JointVoters& both) {
+    return durable_on_quorum(both.incoming) && durable_on_quorum(both.outgoing);
+  };
+  if (!durable(voters) && (life.voters.incoming.empty() || !durable(life.voters))) {
+    violated(absl::StrCat("leader ", core.id(), " of term ", core.term(), " commits entry ",
+                          committed.index, " which is not durable on a quorum of ",
+                          voters.to_string()));
+  }
+}
+
+void Judge::on_send(const raft::Core& from, const order_executor::Member::Letter& letter,
+                    const DurableModel& model) {
+  const auto* message = std::get_if<raft::Message>(&letter.content);
+  if (message == nullptr || message->reject) return;
+  if (message->type == raft::MessageType::kVoteResp) on_vote(from, *message, model);
+  if (message->type != raft::MessageType::kAppendResp) return;
+  if (message->index > std::max(model.last(), model.reach())) {
+    violated(absl::StrCat("node ", from.id(), " acknowledges entry ", message->index,
+                          " and has durable ", model.last()));
+  }
+  raft::EntryId& last = acknowledgements_[from.id()];
+  if (message->term != last.term) last = {message->term, 0};
+  last.index = std::max(last.index, message->index);
+}
+
+void Judge::on_vote(const raft::Core& voter, const raft::Message& vote, const DurableModel& model) {
+  const raft::HardState& durable = model.hard_state();
+  if (durable.term < vote.term || (durable.term == vote.term && durable.vote != vote.to)) {
+    violated(absl::StrCat("node ", voter.id(), " sends its vote of term ", vote.term,
+                          " before it is durable"));
+  }
+  if (voter.doubt().has_value()) {
+    violated(absl::StrCat("node ", voter.id(), " votes with a damaged log"));
+  }
+  const auto [known, first] = votes_.emplace(std::pair(vote.term, voter.id()), vote.to);
+  if (!first && known->second != vote.to) {
+    violated(absl::StrCat("node ", voter.id(), " votes for ", known->second, " and ", vote.to,
+                          " in term ", vote.term));
+  }
+}
+
+void Judge::on_durable(raft::NodeId node, const order_executor::GroupLog::Write& write,
+                       const DurableModel& before, const DurableModel& after) {
+  const raft::EntryId acknowledged = acknowledgements_[node];
+  if (!after.is_damaged() && after.hard_state().term == acknowledged.term &&
+      after.last() < acknowledged.index) {
+    violated(absl::StrCat("node ", node, " cuts its log to ", after.last(),
+                          " and had acknowledged ", acknowledged.index, " to the leader of term ",
+                          acknowledged.term));
+  }
+  // One write may replace entries that it has itself.
+  std::map<raft::Index, raft::Term> written_now;
+  for (const raft::Message& append : write.appends) {
+    if (append.snapshot != nullptr) {
+      written_now[append.snapshot->at.index] = append.snapshot->at.term;
+    }
+    for (const raft::Entry& entry : append.entries) {
+      const auto found = written_now.find(entry.index - 1);
+      const raft::Term term_before =
+          found != written_now.end() ? found->second : before.term(entry.index - 1).value_or(0);
+      judge_entry(entry, term_before);
+      written_now[entry.index] = entry.term;
+    }
+  }
+}
+
+// Log Matching: an entry is the same everywhere, and so is the one before it.
+void Judge::judge_entry(const raft::Entry& entry, raft::Term term_before) {
+  const uint64_t hash = base::hash64(entry.data.bytes(), static_cast<uint64_t>(entry.kind) + 1);
+  const auto [known, first] =
+      written_.try_emplace({entry.index, entry.term}, Written{hash, term_before});
+  if (first) return;
+  const bool other_before = term_before != 0 && known->second.term_before != 0 &&
+                            known->second.term_before != term_before;
+  if (known->second.hash != hash || other_before) {
+    violated(absl::StrCat("entry ", entry.index, " of term ", entry.term,
+                          " is two different ones, or follows two different ones"));
+  }
+}
+
+void Judge::on_repaired(raft::NodeId node, const DurableModel& before, const DurableModel& now) {
+  for (raft::Index i = committed_.size(); i > 0; --i) {
+    const raft::EntryId entry{committed_[i - 1], i};
+    if (entry.term == 0 || !before.holds(entry) || now.holds(entry)) continue;
+    violated(absl::StrCat("node ", node, " trusts its damaged log again and lacks entry ", i,
+                          " of term ", entry.term, ", which is committed"));
+    return;
+  }
+}
+
+void Judge::on_applied(raft::NodeId node, raft::Index index, uint64_t state_hash) {
+  const auto [known, first] = states_.emplace(index, state_hash);
+  if (!first && known->second != state_hash) {
+    violated(absl::StrCat("the state of node ", node, " after entry ", index,
+                          " differs from that of others"));
+  }
+}
+
+void Judge::on_read(raft::NodeId node, raft::Index must_see, raft::Index saw) {
+  if (saw < must_see) {
+    violated(absl::StrCat("a read at node ", node, " sees entry ", saw, ", but ", must_see,
+                          " had been acknowledged when it began"));
+  }
+}
+
+}  // namespace bookstore::sim

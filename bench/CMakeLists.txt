@@ -57,9 +57,9 @@ bookstore_test(NAME bench_test DEPS bench_load bench_studies EXTERNAL rapidcheck
 
 # Micro benchmarks, by hand: build/release/bench/<name>.
 find_package(benchmark REQUIRED)
-add_executable(tokeniser_bench embedding/tokenizer_bench.cc)
-target_link_libraries(tokeniser_bench PRIVATE embedding benchmark::benchmark)
-target_compile_definitions(tokeniser_bench PRIVATE BOOKSTORE_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
+add_executable(tokenizer_bench embedding/tokenizer_bench.cc)
+target_link_libraries(tokenizer_bench PRIVATE embedding benchmark::benchmark)
+target_compile_definitions(tokenizer_bench PRIVATE BOOKSTORE_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
 add_executable(guard_bench resilience/guard_bench.cc)
 target_link_libraries(guard_bench PRIVATE resilience benchmark::benchmark)
 add_subdirectory(raft)

@@ -1,17 +1,17 @@
 #!/usr/bin/env python3
-"""Writes src/lib/embedding/tokenizer/unicode_tables.inc: the Unicode facts our tokeniser needs.
+"""Writes src/lib/embedding/tokenizer/unicode_tables.inc: the Unicode facts our tokenizer needs.
 
 usage: tools/make_unicode_tables.py [--check] > src/lib/embedding/tokenizer/unicode_tables.inc
 needs: pip install unicodedata2==17.0.1   (Unicode 17 data), perl (the age of a code point)
        --check also needs: pip install tokenizers==0.23.3
 
-all-MiniLM-L6-v2 was trained, and is served elsewhere, with the Hugging Face "fast" tokeniser. Its
+all-MiniLM-L6-v2 was trained, and is served elsewhere, with the Hugging Face "fast" tokenizer. Its
 parts carry tables of different ages, and ids are equal only if ours have the same:
   general categories (what is dropped, what is punctuation, what is an accent)   Unicode 8.0
   canonical decomposition and combining classes                                  Unicode 9.0
   lower case                                                                     Unicode 17.0
 An older table is the newest one without the code points that came later, plus the few code points
-whose category was changed since (kChangedSince8). --check asks that tokeniser about every code
+whose category was changed since (kChangedSince8). --check asks that tokenizer about every code
 point there is and fails if a single answer differs from ours.
 """
 import subprocess

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The tokeniser that ours is compared with: the `tokenizers` library from PyPI, pinned by hash, in a
+# The tokenizer that ours is compared with: the `tokenizers` library from PyPI, pinned by hash, in a
 # virtual environment of its own under .cache. Only `./bookstore check tokenizer` uses it.
 
 # shellcheck disable=SC2034  # the script hands it over

@@ -260,14 +260,14 @@ suite_mutants() {
 
 # A slice for CI: other lines for each commit, and every sixteenth code point.
 suite_tokenizer() {
-  build release tokeniser_conformance_main
+  build release tokenizer_conformance_main
   provide_model
   provide_reference_tokenizer
   local options=()
   [[ -z ${BOOKSTORE_SLICE:-} ]] ||
     options=(--lines 50000 --code-point-step 16 --seed "$((16#$(printf '%s' "$BOOKSTORE_SLICE" | sha256sum | cut -c1-8)))")
   tally "token ids are those of the tokenizers library" \
-    "$BIN/tokeniser_conformance" check tokenizer --model "$MODEL_DIR" --python "$REFERENCE_PYTHON" "${options[@]}"
+    "$BIN/tokenizer_conformance" check tokenizer --model "$MODEL_DIR" --python "$REFERENCE_PYTHON" "${options[@]}"
 }
 
 # A slice for CI: a thousand orders. The seed is the commit's, or BOOKSTORE_SEED.

@@ -1,5 +1,5 @@
 // What tokenising a text takes, with the vocabulary of the model that is used:
-//   build/release/bench/tokeniser_bench [MODEL_FOLDER] [--benchmark_…]
+//   build/release/bench/tokenizer_bench [MODEL_FOLDER] [--benchmark_…]
 #include <benchmark/benchmark.h>
 
 #include <cstdio>
@@ -43,10 +43,10 @@ std::vector<Sample> samples() {
           {"words of a hundred letters", repeat(repeat("qj", 50) + " ", 3)}};
 }
 
-void run(benchmark::State& state, const Tokeniser& tokeniser, const std::string& text) {
+void run(benchmark::State& state, const Tokenizer& tokenizer, const std::string& text) {
   size_t ids = 0;
   for (auto _ : state) {
-    const auto encoded = tokeniser.encode(text, kIdsMax, SpecialTokens::kAsText);
+    const auto encoded = tokenizer.encode(text, kIdsMax, SpecialTokens::kAsText);
     ids = encoded.size();
     benchmark::DoNotOptimize(encoded.data());
   }
@@ -61,13 +61,13 @@ int main(int argc, char** argv) {
   const auto files = ModelFiles::open(folder);
   const auto tokens = files.ok() ? files->tokens() : files.status();
   if (!tokens.ok()) {
-    std::fprintf(stderr, "tokeniser_bench: %s\n", tokens.status().ToString().c_str());
+    std::fprintf(stderr, "tokenizer_bench: %s\n", tokens.status().ToString().c_str());
     return 1;
   }
-  const Tokeniser tokeniser(*Vocabulary::make(*tokens));
+  const Tokenizer tokenizer(*Vocabulary::make(*tokens));
   const auto texts = samples();
   for (const Sample& sample : texts) {
-    benchmark::RegisterBenchmark(sample.name, run, std::cref(tokeniser), std::cref(sample.text));
+    benchmark::RegisterBenchmark(sample.name, run, std::cref(tokenizer), std::cref(sample.text));
   }
   benchmark::RunSpecifiedBenchmarks();
   return 0;

@@ -38,7 +38,7 @@ void check_modules(std::string_view text) {
 
 void check_texts(std::string_view text) {
   const size_t middle = text.find('\0');
-  const auto config = parse_tokeniser_config(
+  const auto config = parse_tokenizer_config(
       text.substr(0, middle), middle == text.npos ? std::string_view() : text.substr(middle + 1));
   if (accepted(config) && config->tokens_max) FUZZ_EXPECT(*config->tokens_max >= 2);
 }

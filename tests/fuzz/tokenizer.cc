@@ -26,27 +26,27 @@ Vocabulary letters() {
   return *Vocabulary::parse(text);
 }
 
-void check(const Tokeniser& tokeniser, std::string_view text, size_t length_max) {
-  const auto as_text = tokeniser.encode(text, length_max, SpecialTokens::kAsText);
+void check(const Tokenizer& tokenizer, std::string_view text, size_t length_max) {
+  const auto as_text = tokenizer.encode(text, length_max, SpecialTokens::kAsText);
   FUZZ_EXPECT(as_text.size() >= 2 && as_text.size() <= length_max);
   FUZZ_EXPECT(as_text.front() == kCls && as_text.back() == kSep);
   for (size_t i = 1; i + 1 < as_text.size(); ++i) {
     FUZZ_EXPECT(as_text[i] == kUnk || as_text[i] > kMask);
-    FUZZ_EXPECT(static_cast<size_t>(as_text[i]) < tokeniser.vocabulary().size());
+    FUZZ_EXPECT(static_cast<size_t>(as_text[i]) < tokenizer.vocabulary().size());
   }
-  const auto as_ids = tokeniser.encode(text, length_max, SpecialTokens::kAsIds);
+  const auto as_ids = tokenizer.encode(text, length_max, SpecialTokens::kAsIds);
   FUZZ_EXPECT(as_ids.size() >= 2 && as_ids.size() <= length_max);
   for (const TokenId id : as_ids) {
-    FUZZ_EXPECT(id >= 0 && static_cast<size_t>(id) < tokeniser.vocabulary().size());
+    FUZZ_EXPECT(id >= 0 && static_cast<size_t>(id) < tokenizer.vocabulary().size());
   }
   if (text.find('[') == text.npos) FUZZ_EXPECT(as_ids == as_text);
 
   // Bytes that are no UTF-8 are as if they were not there.
   std::string clean;
   for (const char32_t c : base::utf8::decode(text)) base::utf8::append(c, clean);
-  FUZZ_EXPECT(tokeniser.encode(clean, length_max, SpecialTokens::kAsText) == as_text);
+  FUZZ_EXPECT(tokenizer.encode(clean, length_max, SpecialTokens::kAsText) == as_text);
   // A shorter limit gives a beginning.
-  const auto shorter = tokeniser.encode(text, 2 + length_max / 3, SpecialTokens::kAsText);
+  const auto shorter = tokenizer.encode(text, 2 + length_max / 3, SpecialTokens::kAsText);
   FUZZ_EXPECT(shorter.size() > as_text.size() ||
               std::equal(shorter.begin(), shorter.end() - 1, as_text.begin()));
 }
@@ -55,9 +55,9 @@ void check(const Tokeniser& tokeniser, std::string_view text, size_t length_max)
 void check_vocabulary(std::string_view lines) {
   auto vocabulary = Vocabulary::parse("[PAD]\n[UNK]\n[CLS]\n[SEP]\n[MASK]\n" + std::string(lines));
   if (!vocabulary.ok()) return;
-  const Tokeniser tokeniser(std::move(*vocabulary),
+  const Tokenizer tokenizer(std::move(*vocabulary),
                             {.strips_accents = false, .lowers_case = false});
-  check(tokeniser, lines, 256);
+  check(tokenizer, lines, 256);
 }
 
 }  // namespace
@@ -72,9 +72,9 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     return 0;
   }
   static const Vocabulary vocabulary = letters();
-  const Tokeniser tokeniser(vocabulary, {.spaces_cjk = (data[0] & 1) == 0,
+  const Tokenizer tokenizer(vocabulary, {.spaces_cjk = (data[0] & 1) == 0,
                                          .strips_accents = (data[0] & 2) == 0,
                                          .lowers_case = (data[0] & 4) == 0});
-  check(tokeniser, text, 2 + data[1]);
+  check(tokenizer, text, 2 + data[1]);
   return 0;
 }

@@ -1,4 +1,4 @@
-# The tokeniser is pure text work, batching is pure too; the model links oneDNN.
+# The tokenizer is pure text work, batching is pure too; the model links oneDNN.
 bookstore_library(NAME embedding_core LAYER 1
   HDRS batching.h tokenizer/tokenizer.h tokenizer/unicode.h vector_cache.h tokenizer/vocabulary.h
   SRCS batching.cc tokenizer/tokenizer.cc tokenizer/unicode.cc vector_cache.cc tokenizer/vocabulary.cc

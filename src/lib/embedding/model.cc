@@ -35,7 +35,7 @@ absl::Status check_use(const ModelConfig& config, const ModelFiles::Texts& texts
     return wrong(absl::StrCat("texts are cut to ", texts.tokens_max, " tokens instead of ",
                               manifest.tokens_max));
   }
-  if (texts.options != TokeniserOptions()) {
+  if (texts.options != TokenizerOptions()) {
     return wrong("tokenizer_config.json wants case, accents or Chinese treated in another way");
   }
   if (config.pooling != Pooling::kMean) return wrong("the pooling is not the mean");
@@ -46,7 +46,7 @@ absl::Status check_use(const ModelConfig& config, const ModelFiles::Texts& texts
 }  // namespace
 
 struct Model::Impl {
-  Tokeniser tokeniser;
+  Tokenizer tokenizer;
   size_t tokens_max;
   Encoder encoder;
   std::string revision;
@@ -65,7 +65,7 @@ absl::StatusOr<Model> Model::Impl::make(const ModelConfig& config, const ModelFi
   if (precision != Precision::kFloat32) {
     absl::StrAppend(&revision, "-", base::absl_view(to_string(precision)));
   }
-  return Model(std::make_unique<const Impl>(Impl{Tokeniser(std::move(vocabulary), texts.options),
+  return Model(std::make_unique<const Impl>(Impl{Tokenizer(std::move(vocabulary), texts.options),
                                                  texts.tokens_max, std::move(encoder),
                                                  absl::StrCat(revision, ".", kPipelineVersion)}));
 }
@@ -122,7 +122,7 @@ void Model::release_pages() const {
 }
 
 std::vector<TokenId> Model::tokenise(std::string_view text, SpecialTokens specials) const {
-  return impl_->tokeniser.encode(text, impl_->tokens_max, specials);
+  return impl_->tokenizer.encode(text, impl_->tokens_max, specials);
 }
 
 size_t Model::width() const {
@@ -131,8 +131,8 @@ size_t Model::width() const {
 size_t Model::tokens_max() const {
   return impl_->tokens_max;
 }
-const Tokeniser& Model::tokeniser() const {
-  return impl_->tokeniser;
+const Tokenizer& Model::tokenizer() const {
+  return impl_->tokenizer;
 }
 const std::string& Model::revision() const {
   return impl_->revision;

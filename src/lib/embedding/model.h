@@ -62,7 +62,7 @@ class Model {
 
   size_t width() const;
   size_t tokens_max() const;
-  const Tokeniser& tokeniser() const;
+  const Tokenizer& tokenizer() const;
   // Names the weights, the vocabulary and our way of using them. Vectors of two revisions are not
   // comparable: it is stored beside each.
   const std::string& revision() const;

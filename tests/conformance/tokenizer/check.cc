@@ -20,7 +20,7 @@ namespace {
 
 namespace fs = std::filesystem;
 using embedding::SpecialTokens;
-using embedding::TokeniserOptions;
+using embedding::TokenizerOptions;
 
 constexpr int kSomethingIsWrong = 2;
 // How many of the lines the other settings, and each vocabulary of our own making, get.
@@ -30,7 +30,7 @@ constexpr char32_t kCodePoints = 0x110000;
 
 struct Findings {
   std::vector<ComparedTexts> kinds;
-  std::vector<TokeniserDifference> differences;
+  std::vector<TokenizerDifference> differences;
 
   uint64_t different() const {
     uint64_t sum = 0;
@@ -47,11 +47,11 @@ struct Findings {
 // Collects what one comparison finds after another.
 class Collector {
  public:
-  Collector(TokeniserComparison& comparison, Findings& findings)
+  Collector(TokenizerComparison& comparison, Findings& findings)
       : comparison_(comparison), findings_(findings) {}
 
-  void compare(const std::string& what, const TokeniserCall& call, uint64_t count,
-               const TokeniserComparison::Texts& text) {
+  void compare(const std::string& what, const TokenizerCall& call, uint64_t count,
+               const TokenizerComparison::Texts& text) {
     if (!status_.ok()) return;
     auto kind = comparison_.compare(what, call, count, text);
     if (kind.ok()) {
@@ -67,7 +67,7 @@ class Collector {
   }
 
  private:
-  TokeniserComparison& comparison_;
+  TokenizerComparison& comparison_;
   Findings& findings_;
   absl::Status status_;
 };
@@ -95,13 +95,13 @@ void compare_code_points(Collector& collector, size_t length_max, uint64_t step)
   }
 }
 
-std::string describe(const TokeniserOptions& options) {
+std::string describe(const TokenizerOptions& options) {
   std::string text = options.lowers_case ? "lines, lower case" : "lines, case kept";
   text += options.strips_accents ? ", no accents" : ", accents";
   return text + (options.spaces_cjk ? "" : ", CJK joined");
 }
 
-void compare_lines(Collector& collector, const TokeniserTexts& texts, size_t length_max,
+void compare_lines(Collector& collector, const TokenizerTexts& texts, size_t length_max,
                    uint64_t lines) {
   const auto line = [&](uint64_t number) { return std::optional(texts.text(number)); };
   collector.compare("generated lines", {.length_max = length_max}, lines, line);
@@ -113,7 +113,7 @@ void compare_lines(Collector& collector, const TokeniserTexts& texts, size_t len
                       return text;
                     });
   for (unsigned bits = 0; bits < 8; ++bits) {
-    const TokeniserOptions options{
+    const TokenizerOptions options{
         .spaces_cjk = (bits & 1) == 0, .strips_accents = (bits & 2) == 0, .lowers_case = bits < 4};
     // Short, so that the cut falls everywhere.
     collector.compare(describe(options), {.options = options, .length_max = 24}, lines / kSliceOf,
@@ -157,7 +157,7 @@ std::vector<std::string> thin_out(const std::vector<std::string>& tokens, uint64
 
 class Check {
  public:
-  explicit Check(const CheckTokeniserOptions& options) : options_(options), console_(stderr) {}
+  explicit Check(const CheckTokenizerOptions& options) : options_(options), console_(stderr) {}
 
   absl::StatusOr<Findings> run() {
     BOOKSTORE_ASSIGN_OR_RETURN(const auto files, embedding::ModelFiles::open(options_.model));
@@ -176,20 +176,20 @@ class Check {
   }
 
  private:
-  absl::StatusOr<ReferenceTokeniser> start(const fs::path& folder) const {
-    return ReferenceTokeniser::start(
+  absl::StatusOr<ReferenceTokenizer> start(const fs::path& folder) const {
+    return ReferenceTokenizer::start(
         options_.python, platform::project_root() / "tools" / "reference_tokenizer.py", folder);
   }
-  TokeniserComparison::Tick tick() {
+  TokenizerComparison::Tick tick() {
     return [this](const base::Progress& progress) { console_.progress(progress); };
   }
 
-  absl::Status compare_model(const std::vector<std::string>& tokens, const TokeniserOptions& own,
+  absl::Status compare_model(const std::vector<std::string>& tokens, const TokenizerOptions& own,
                              Findings& findings) {
     BOOKSTORE_ASSIGN_OR_RETURN(auto reference, start(options_.model));
-    TokeniserComparison comparison(tokens, own, length_max_, reference, clock_, tick());
+    TokenizerComparison comparison(tokens, own, length_max_, reference, clock_, tick());
     Collector collector(comparison, findings);
-    compare_lines(collector, TokeniserTexts(tokens, options_.seed), length_max_, options_.lines);
+    compare_lines(collector, TokenizerTexts(tokens, options_.seed), length_max_, options_.lines);
     compare_code_points(collector, length_max_, options_.code_point_step);
     return collector.finish();
   }
@@ -202,21 +202,21 @@ class Check {
     file.close();
     if (!file) return absl::UnavailableError("cannot write to the temporary folder");
     BOOKSTORE_ASSIGN_OR_RETURN(auto reference, start(folder.path()));
-    TokeniserComparison comparison(tokens, {}, length_max_, reference, clock_, tick());
+    TokenizerComparison comparison(tokens, {}, length_max_, reference, clock_, tick());
     Collector collector(comparison, findings);
-    const TokeniserTexts texts(tokens, options_.seed);
+    const TokenizerTexts texts(tokens, options_.seed);
     collector.compare(what, {.length_max = length_max_}, options_.lines / kSliceOf,
                       [&](uint64_t number) { return std::optional(texts.text(number)); });
     return collector.finish();
   }
 
-  const CheckTokeniserOptions& options_;
+  const CheckTokenizerOptions& options_;
   const base::SystemClock clock_;
   terminal::Console console_;
   size_t length_max_ = 256;
 };
 
-void tell(const CheckTokeniserOptions& options, const Findings& findings) {
+void tell(const CheckTokenizerOptions& options, const Findings& findings) {
   terminal::Console console(stdout);
   std::vector<std::vector<terminal::Cell>> rows;
   for (const ComparedTexts& kind : findings.kinds) {
@@ -228,7 +228,7 @@ void tell(const CheckTokeniserOptions& options, const Findings& findings) {
   }
   console.table({"texts", "compared", "different", "took"}, rows);
   for (size_t i = 0; i < findings.differences.size() && i < options.shown_max; ++i) {
-    const TokeniserDifference& difference = findings.differences[i];
+    const TokenizerDifference& difference = findings.differences[i];
     console.line(absl::StrCat("\n", difference.what, ": ", escape_text(difference.text),
                               "\n  ours    ", absl::StrJoin(difference.ours, " "), "\n  theirs  ",
                               absl::StrJoin(difference.theirs, " ")));
@@ -241,7 +241,7 @@ json::Array to_json(const std::vector<embedding::TokenId>& ids) {
   return json::Array(ids.begin(), ids.end());
 }
 
-void print_json(const CheckTokeniserOptions& options, const Findings& findings) {
+void print_json(const CheckTokenizerOptions& options, const Findings& findings) {
   json::Array kinds, differences;
   for (const ComparedTexts& kind : findings.kinds) {
     kinds.push_back(json::Object{{"texts", kind.what},
@@ -249,7 +249,7 @@ void print_json(const CheckTokeniserOptions& options, const Findings& findings) 
                                  {"different", kind.differences},
                                  {"elapsed_ms", kind.elapsed_ms}});
   }
-  for (const TokeniserDifference& difference : findings.differences) {
+  for (const TokenizerDifference& difference : findings.differences) {
     differences.push_back(json::Object{{"texts", difference.what},
                                        {"text", difference.text},
                                        {"ours", to_json(difference.ours)},
@@ -265,7 +265,7 @@ void print_json(const CheckTokeniserOptions& options, const Findings& findings) 
 
 }  // namespace
 
-int check_tokeniser(const CheckTokeniserOptions& options) {
+int check_tokenizer(const CheckTokenizerOptions& options) {
   const auto findings = Check(options).run();
   if (!findings.ok()) return terminal::fail(findings.status());
   if (options.as_json) print_json(options, *findings);

@@ -5,7 +5,7 @@
 
 namespace bookstore::conformance {
 
-struct CheckTokeniserOptions {
+struct CheckTokenizerOptions {
   std::filesystem::path model;   // a sentence-transformers folder
   std::filesystem::path python;  // an interpreter that has the reference
   uint64_t lines = 1'000'000;
@@ -17,6 +17,6 @@ struct CheckTokeniserOptions {
 
 // Compares our token ids with those of the `tokenizers` library. 0: all equal; 2: some differ;
 // 1: nobody could look.
-int check_tokeniser(const CheckTokeniserOptions& options);
+int check_tokenizer(const CheckTokenizerOptions& options);
 
 }  // namespace bookstore::conformance

@@ -13,11 +13,11 @@ constexpr size_t kKeptMax = 1000;
 
 }  // namespace
 
-absl::StatusOr<ComparedTexts> TokeniserComparison::compare(const std::string& what,
-                                                           TokeniserCall call, uint64_t count,
+absl::StatusOr<ComparedTexts> TokenizerComparison::compare(const std::string& what,
+                                                           TokenizerCall call, uint64_t count,
                                                            const Texts& text) {
   BOOKSTORE_ASSIGN_OR_RETURN(auto vocabulary, embedding::Vocabulary::make(tokens_));
-  const embedding::Tokeniser ours(std::move(vocabulary), call.options.value_or(options_));
+  const embedding::Tokenizer ours(std::move(vocabulary), call.options.value_or(options_));
   ComparedTexts result{.what = what};
   const base::SteadyMs started = clock_.steady_ms();
   std::vector<std::string> batch;
@@ -32,8 +32,8 @@ absl::StatusOr<ComparedTexts> TokeniserComparison::compare(const std::string& wh
   return result;
 }
 
-absl::Status TokeniserComparison::compare_batch(const embedding::Tokeniser& ours,
-                                                const TokeniserCall& call,
+absl::Status TokenizerComparison::compare_batch(const embedding::Tokenizer& ours,
+                                                const TokenizerCall& call,
                                                 const std::vector<std::string>& texts,
                                                 ComparedTexts& so_far) {
   BOOKSTORE_RETURN_IF_ERROR(reference_.send(call, texts));

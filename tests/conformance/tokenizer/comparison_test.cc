@@ -31,9 +31,9 @@ class ComparisonTest : public testing::Test {
   // One comparison of "a", "b", "A" with a reference that runs `script`.
   absl::StatusOr<ComparedTexts> compare_with(const std::string& script) {
     std::ofstream(script_) << script;
-    auto reference = ReferenceTokeniser::start(kPython, script_, "/model");
+    auto reference = ReferenceTokenizer::start(kPython, script_, "/model");
     if (!reference.ok()) return reference.status();
-    TokeniserComparison comparison(
+    TokenizerComparison comparison(
         kTokens, {}, 256, *reference, clock_,
         [this](const base::Progress& progress) { seen_ = progress.done; });
     constexpr const char* kTexts[] = {"a", "b", "", "A"};
@@ -50,7 +50,7 @@ class ComparisonTest : public testing::Test {
       fs::path(testing::TempDir()) / ("reference-" + std::to_string(::getpid()) + ".py");
   const base::SystemClock clock_;
   uint64_t seen_ = 0;
-  std::vector<TokeniserDifference> differences_;
+  std::vector<TokenizerDifference> differences_;
 };
 
 TEST_F(ComparisonTest, FindsTheOneTextThatDiffers) {

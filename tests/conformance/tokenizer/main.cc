@@ -6,8 +6,8 @@
 namespace bookstore::conformance {
 namespace {
 
-void add_check_tokeniser(CLI::App& app, int& exit_code) {
-  auto options = std::make_shared<CheckTokeniserOptions>();
+void add_check_tokenizer(CLI::App& app, int& exit_code) {
+  auto options = std::make_shared<CheckTokenizerOptions>();
   CLI::App* const command = app.add_subcommand(
       "tokenizer", "Compare token ids with those of the tokenizers library, text by text.");
   command->add_option("--lines", options->lines, "how many generated lines")
@@ -32,10 +32,10 @@ void add_check_tokeniser(CLI::App& app, int& exit_code) {
       ->check(CLI::ExistingFile)
       ->type_name("FILE");
   command->add_flag("--json", options->as_json, "for programs; progress goes to stderr");
-  command->callback([&exit_code, options] { exit_code = check_tokeniser(*options); });
+  command->callback([&exit_code, options] { exit_code = check_tokenizer(*options); });
   command->footer(
       "./bookstore makes a virtual environment for the library under .cache and gives --model and\n"
-      "--python. The lines hold what tokenisers get wrong; they are also encoded with special "
+      "--python. The lines hold what tokenizers get wrong; they are also encoded with special "
       "tokens\n"
       "as text, with each setting of case, accents and CJK, and with vocabularies made for the\n"
       "occasion. Exit code 0: no difference; 2: some; 1: nobody could look.");
@@ -50,7 +50,7 @@ int main(int argc, char** argv) {
   CLI::App* const check = app.add_subcommand("check", "Compare a part with a reference.");
   check->require_subcommand(1);
   int exit_code = 0;
-  bookstore::conformance::add_check_tokeniser(*check, exit_code);
+  bookstore::conformance::add_check_tokenizer(*check, exit_code);
   CLI11_PARSE(app, argc, argv);
   return exit_code;
 }

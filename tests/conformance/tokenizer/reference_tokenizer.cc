@@ -9,7 +9,7 @@ namespace {
 constexpr int kSilenceMaxS = 120;
 constexpr uint32_t kIdsMax = 1 << 20;
 
-uint32_t flags_of(const TokeniserCall& call) {
+uint32_t flags_of(const TokenizerCall& call) {
   uint32_t flags = call.specials == embedding::SpecialTokens::kAsText ? 1 : 0;
   if (!call.options) return flags;
   flags |= 2;
@@ -21,7 +21,7 @@ uint32_t flags_of(const TokeniserCall& call) {
 
 }  // namespace
 
-absl::StatusOr<ReferenceTokeniser> ReferenceTokeniser::start(const std::filesystem::path& python,
+absl::StatusOr<ReferenceTokenizer> ReferenceTokenizer::start(const std::filesystem::path& python,
                                                              const std::filesystem::path& script,
                                                              const std::filesystem::path& model) {
   BOOKSTORE_ASSIGN_OR_RETURN(
@@ -29,10 +29,10 @@ absl::StatusOr<ReferenceTokeniser> ReferenceTokeniser::start(const std::filesyst
       bench::PeerProcess::start({.command = {python.string(), script.string(), model.string()},
                                  .name = "the reference tokenizer",
                                  .silence_max_s = kSilenceMaxS}));
-  return ReferenceTokeniser(std::move(process));
+  return ReferenceTokenizer(std::move(process));
 }
 
-absl::Status ReferenceTokeniser::send(const TokeniserCall& call,
+absl::Status ReferenceTokenizer::send(const TokenizerCall& call,
                                       const std::vector<std::string>& texts) {
   base::ByteWriter request;
   request.u32(flags_of(call));
@@ -45,7 +45,7 @@ absl::Status ReferenceTokeniser::send(const TokeniserCall& call,
   return process_.send(request.bytes());
 }
 
-absl::Status ReferenceTokeniser::read(void* to, size_t bytes) {
+absl::Status ReferenceTokenizer::read(void* to, size_t bytes) {
   char* place = static_cast<char*>(to);
   while (bytes > 0) {
     BOOKSTORE_ASSIGN_OR_RETURN(const size_t got, process_.receive(place, bytes));
@@ -55,7 +55,7 @@ absl::Status ReferenceTokeniser::read(void* to, size_t bytes) {
   return absl::OkStatus();
 }
 
-absl::StatusOr<std::vector<std::vector<embedding::TokenId>>> ReferenceTokeniser::receive(
+absl::StatusOr<std::vector<std::vector<embedding::TokenId>>> ReferenceTokenizer::receive(
     size_t texts) {
   std::vector<std::vector<embedding::TokenId>> result(texts);
   for (auto& ids : result) {

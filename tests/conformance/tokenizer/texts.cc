@@ -88,9 +88,9 @@ constexpr std::string_view kOddities[] = {"don't",
 }  // namespace
 
 // Writes one text. Each piece is a way of being difficult.
-class TokeniserTexts::Writer {
+class TokenizerTexts::Writer {
  public:
-  Writer(const TokeniserTexts& texts, uint64_t seed) : texts_(texts), engine_(seed) {}
+  Writer(const TokenizerTexts& texts, uint64_t seed) : texts_(texts), engine_(seed) {}
 
   std::string write() {
     // One in a hundred goes well past the longest text that a model reads.
@@ -261,12 +261,12 @@ class TokeniserTexts::Writer {
     }
   }
 
-  const TokeniserTexts& texts_;
+  const TokenizerTexts& texts_;
   std::mt19937_64 engine_;
   std::string out_;
 };
 
-TokeniserTexts::TokeniserTexts(std::vector<std::string> tokens, uint64_t seed) : seed_(seed) {
+TokenizerTexts::TokenizerTexts(std::vector<std::string> tokens, uint64_t seed) : seed_(seed) {
   for (std::string& token : tokens) {
     if (token.starts_with("##") && token.size() > 2) {
       continuations_.push_back(token.substr(2));
@@ -277,7 +277,7 @@ TokeniserTexts::TokeniserTexts(std::vector<std::string> tokens, uint64_t seed) :
   BOOKSTORE_CHECK(!words_.empty());
 }
 
-std::string TokeniserTexts::text(uint64_t number) const {
+std::string TokenizerTexts::text(uint64_t number) const {
   std::seed_seq mixed{static_cast<uint32_t>(seed_), static_cast<uint32_t>(seed_ >> 32),
                       static_cast<uint32_t>(number), static_cast<uint32_t>(number >> 32)};
   std::array<uint32_t, 2> seeds;

@@ -7,14 +7,14 @@
 
 namespace bookstore::conformance {
 
-// Texts that tokenisers get wrong: words of a vocabulary whole, joined, misspelt, accented and in
+// Texts that tokenizers get wrong: words of a vocabulary whole, joined, misspelt, accented and in
 // odd case; scripts, combining marks in any order, CJK, emoji sequences, marks of direction,
 // controls, private use, unassigned and random code points, words about the longest length, lines
 // past the longest text, special tokens spelt out. Always valid UTF-8. Immutable; any thread.
-class TokeniserTexts {
+class TokenizerTexts {
  public:
   // `tokens` is where words come from, without the special ones; not empty.
-  TokeniserTexts(std::vector<std::string> tokens, uint64_t seed);
+  TokenizerTexts(std::vector<std::string> tokens, uint64_t seed);
 
   // The number alone decides, so one text of a run can be made again.
   std::string text(uint64_t number) const;

@@ -12,8 +12,8 @@ namespace {
 
 const std::vector<std::string> kShopTokens = {"[PAD]", "[UNK]", "a", "book", "##shop", "é"};
 
-TEST(TokeniserTexts, ATextIsMadeAgainFromItsSeedAndNumberAlone) {
-  const TokeniserTexts once(kShopTokens, 7), again(kShopTokens, 7), other(kShopTokens, 8);
+TEST(TokenizerTexts, ATextIsMadeAgainFromItsSeedAndNumberAlone) {
+  const TokenizerTexts once(kShopTokens, 7), again(kShopTokens, 7), other(kShopTokens, 8);
   std::set<std::string> distinct;
   size_t moved = 0;
   for (uint64_t number = 0; number < 500; ++number) {
@@ -26,8 +26,8 @@ TEST(TokeniserTexts, ATextIsMadeAgainFromItsSeedAndNumberAlone) {
   EXPECT_GT(distinct.size(), 450u);
 }
 
-TEST(TokeniserTexts, EveryTextIsUtf8AndEveryDifficultyOccurs) {
-  const TokeniserTexts texts(kShopTokens, 1);
+TEST(TokenizerTexts, EveryTextIsUtf8AndEveryDifficultyOccurs) {
+  const TokenizerTexts texts(kShopTokens, 1);
   size_t special = 0, mark = 0, joiner = 0, cjk = 0, private_use = 0, long_line = 0, control = 0;
   for (uint64_t number = 0; number < 4000; ++number) {
     const std::string text = texts.text(number);
@@ -50,7 +50,7 @@ TEST(TokeniserTexts, EveryTextIsUtf8AndEveryDifficultyOccurs) {
   }
 }
 
-TEST(TokeniserTexts, ADifferenceIsShownSoThatItCanBeReadAndTyped) {
+TEST(TokenizerTexts, ADifferenceIsShownSoThatItCanBeReadAndTyped) {
   EXPECT_EQ(escape_text("a b\\\u00e9\u200d\n"), "a b\\u{5c}\\u{e9}\\u{200d}\\u{a}");
 }
 

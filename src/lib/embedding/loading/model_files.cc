@@ -150,7 +150,7 @@ absl::StatusOr<ModelFiles::Texts> ModelFiles::texts(const ModelConfig& config,
     return absl::InvalidArgumentError("config.json: max_position_embeddings leaves no place");
   }
   BOOKSTORE_ASSIGN_OR_RETURN(const auto said,
-                             parse_tokeniser_config(text(kTokenizerConfig), text(kSentenceConfig)));
+                             parse_tokenizer_config(text(kTokenizerConfig), text(kSentenceConfig)));
   return Texts{said.options, std::min(said.tokens_max.value_or(tokens_max), config.positions)};
 }
 

@@ -35,7 +35,7 @@ class ModelFiles {
   absl::StatusOr<std::vector<std::string>> tokens() const;
   // The length is at most the network's positions. `tokens_max` is for a folder that says nothing.
   struct Texts {
-    TokeniserOptions options;
+    TokenizerOptions options;
     size_t tokens_max = 0;
   };
   absl::StatusOr<Texts> texts(const ModelConfig& config, size_t tokens_max) const;

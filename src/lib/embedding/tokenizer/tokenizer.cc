@@ -48,7 +48,7 @@ bool is_ascii(std::string_view text) {
 }  // namespace
 
 // What the reference calls BertNormalizer.
-std::u32string Tokeniser::normalise(std::string_view text) const {
+std::u32string Tokenizer::normalise(std::string_view text) const {
   std::u32string result;
   result.reserve(text.size());
   for (const char32_t c : base::utf8::decode(text)) {
@@ -79,7 +79,7 @@ std::u32string Tokeniser::normalise(std::string_view text) const {
 // A stretch without special tokens. Stops once `ids` has `length_max` of them: an id depends on
 // nothing to its right but its own word. What lies between two spaces can be looked at alone,
 // because neither a word nor a sequence of marks goes across one.
-void Tokeniser::append_words(std::string_view text, size_t length_max,
+void Tokenizer::append_words(std::string_view text, size_t length_max,
                              std::vector<TokenId>& ids) const {
   Word word;
   while (!text.empty() && ids.size() < length_max) {
@@ -94,13 +94,13 @@ void Tokeniser::append_words(std::string_view text, size_t length_max,
   }
 }
 
-void Tokeniser::end_word(Word& word, std::vector<TokenId>& ids) const {
+void Tokenizer::end_word(Word& word, std::vector<TokenId>& ids) const {
   vocabulary_.append_pieces(word, ids);
   word.clear();
 }
 
 // `word` is empty before and after both.
-void Tokeniser::append_ascii_part(std::string_view part, size_t length_max, Word& word,
+void Tokenizer::append_ascii_part(std::string_view part, size_t length_max, Word& word,
                                   std::vector<TokenId>& ids) const {
   for (const char c : part) {
     switch (kAscii[static_cast<size_t>(c)]) {
@@ -123,7 +123,7 @@ void Tokeniser::append_ascii_part(std::string_view part, size_t length_max, Word
   end_word(word, ids);
 }
 
-void Tokeniser::append_part(std::string_view part, size_t length_max, Word& word,
+void Tokenizer::append_part(std::string_view part, size_t length_max, Word& word,
                             std::vector<TokenId>& ids) const {
   for (const char32_t c : normalise(part)) {
     if (is_space(c)) {
@@ -140,7 +140,7 @@ void Tokeniser::append_part(std::string_view part, size_t length_max, Word& word
   end_word(word, ids);
 }
 
-std::vector<TokenId> Tokeniser::encode(std::string_view text, size_t length_max,
+std::vector<TokenId> Tokenizer::encode(std::string_view text, size_t length_max,
                                        SpecialTokens specials) const {
   BOOKSTORE_CHECK(length_max >= 2, length_max);
   const size_t content_end = length_max - 1;  // the last place belongs to [SEP]

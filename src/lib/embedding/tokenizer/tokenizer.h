@@ -12,12 +12,12 @@ namespace bookstore::embedding {
 
 // How a model wants its texts prepared: the switches of the reference's BertNormalizer. The initial
 // values are those of an uncased BERT.
-struct TokeniserOptions {
+struct TokenizerOptions {
   bool spaces_cjk = true;  // each Chinese character is a word
   bool strips_accents = true;
   bool lowers_case = true;
 
-  friend bool operator==(const TokeniserOptions&, const TokeniserOptions&) = default;
+  friend bool operator==(const TokenizerOptions&, const TokenizerOptions&) = default;
 };
 
 // What a text that spells a special token, such as "[SEP]", gives.
@@ -26,13 +26,13 @@ enum class SpecialTokens {
   kAsIds,   // the token's id, as the reference does: for comparisons with it
 };
 
-// BERT's WordPiece, id for id what the Hugging Face "fast" tokeniser gives: special tokens are cut
+// BERT's WordPiece, id for id what the Hugging Face "fast" tokenizer gives: special tokens are cut
 // out of the raw text (kAsIds), then clean, space CJK, decompose and drop accents, lower case,
 // split at whitespace and around punctuation, longest match first. `./bookstore check tokenizer`
 // compares the two. Immutable; any thread.
-class Tokeniser {
+class Tokenizer {
  public:
-  explicit Tokeniser(Vocabulary vocabulary, const TokeniserOptions& options = {})
+  explicit Tokenizer(Vocabulary vocabulary, const TokenizerOptions& options = {})
       : vocabulary_(std::move(vocabulary)), options_(options) {}
 
   // [CLS] … [SEP], cut to `length_max` ids in all (>= 2). Any bytes; those that are not UTF-8 are
@@ -52,7 +52,7 @@ class Tokeniser {
   void end_word(Word& word, std::vector<TokenId>& ids) const;
 
   Vocabulary vocabulary_;
-  TokeniserOptions options_;
+  TokenizerOptions options_;
 };
 
 }  // namespace bookstore::embedding

@@ -45,7 +45,7 @@ absl::Status check_special_names(const ConfigFile& file) {
   return absl::OkStatus();
 }
 
-absl::Status read_tokenizer_config(std::string_view text, TokeniserConfig& config) {
+absl::Status read_tokenizer_config(std::string_view text, TokenizerConfig& config) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto file, ConfigFile::parse("tokenizer_config.json", text));
   if (!file.value().is_object()) return file.refuse("not an object");
   BOOKSTORE_ASSIGN_OR_RETURN(const auto name, file.string("tokenizer_class"));
@@ -66,7 +66,7 @@ absl::Status read_tokenizer_config(std::string_view text, TokeniserConfig& confi
   return absl::OkStatus();
 }
 
-absl::Status read_sentence_config(std::string_view text, TokeniserConfig& config) {
+absl::Status read_sentence_config(std::string_view text, TokenizerConfig& config) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto file, ConfigFile::parse("sentence_bert_config.json", text));
   if (!file.value().is_object()) return file.refuse("not an object");
   BOOKSTORE_ASSIGN_OR_RETURN(const auto lower, file.flag("do_lower_case"));
@@ -103,9 +103,9 @@ absl::Status check_added_tokens(const ConfigFile& file) {
 
 }  // namespace
 
-absl::StatusOr<TokeniserConfig> parse_tokeniser_config(std::string_view tokenizer_config_json,
+absl::StatusOr<TokenizerConfig> parse_tokenizer_config(std::string_view tokenizer_config_json,
                                                        std::string_view sentence_bert_config_json) {
-  TokeniserConfig config;
+  TokenizerConfig config;
   if (!tokenizer_config_json.empty()) {
     BOOKSTORE_RETURN_IF_ERROR(read_tokenizer_config(tokenizer_config_json, config));
   }

@@ -11,34 +11,34 @@ namespace {
 using testing::ElementsAre;
 using testing::HasSubstr;
 
-TokeniserOptions options(std::string_view tokenizer_config, std::string_view sentence_config = "") {
-  const auto config = parse_tokeniser_config(tokenizer_config, sentence_config);
+TokenizerOptions options(std::string_view tokenizer_config, std::string_view sentence_config = "") {
+  const auto config = parse_tokenizer_config(tokenizer_config, sentence_config);
   EXPECT_TRUE(config.ok()) << config.status();
-  return config.ok() ? config->options : TokeniserOptions();
+  return config.ok() ? config->options : TokenizerOptions();
 }
 
-TEST(TokeniserConfig, WhatIsNotSaidIsAnUncasedBert) {
-  EXPECT_EQ(options(""), TokeniserOptions());
-  EXPECT_EQ(options("{}"), TokeniserOptions());
+TEST(TokenizerConfig, WhatIsNotSaidIsAnUncasedBert) {
+  EXPECT_EQ(options(""), TokenizerOptions());
+  EXPECT_EQ(options("{}"), TokenizerOptions());
   EXPECT_EQ(options(R"({"strip_accents":null,"tokenizer_class":"BertTokenizerFast"})"),
-            TokeniserOptions());
+            TokenizerOptions());
 }
 
-TEST(TokeniserConfig, AccentsGoWhereCapitalsGoUnlessSaidOtherwise) {
+TEST(TokenizerConfig, AccentsGoWhereCapitalsGoUnlessSaidOtherwise) {
   EXPECT_EQ(options(R"({"do_lower_case":false})"),
-            (TokeniserOptions{.strips_accents = false, .lowers_case = false}));
+            (TokenizerOptions{.strips_accents = false, .lowers_case = false}));
   EXPECT_EQ(options(R"({"do_lower_case":false,"strip_accents":true})"),
-            (TokeniserOptions{.strips_accents = true, .lowers_case = false}));
+            (TokenizerOptions{.strips_accents = true, .lowers_case = false}));
   EXPECT_EQ(options(R"({"strip_accents":false,"tokenize_chinese_chars":false})"),
-            (TokeniserOptions{.spaces_cjk = false, .strips_accents = false}));
-  // The library lowers before a tokeniser that would not, and leaves it its accents.
+            (TokenizerOptions{.spaces_cjk = false, .strips_accents = false}));
+  // The library lowers before a tokenizer that would not, and leaves it its accents.
   EXPECT_EQ(options(R"({"do_lower_case":false})", R"({"do_lower_case":true})"),
-            (TokeniserOptions{.strips_accents = false}));
+            (TokenizerOptions{.strips_accents = false}));
 }
 
-TEST(TokeniserConfig, TheSentenceLengthGoesBeforeTheTokenisers) {
+TEST(TokenizerConfig, TheSentenceLengthGoesBeforeTheTokenizers) {
   const auto length = [](std::string_view tokenizer_config, std::string_view sentence_config) {
-    return parse_tokeniser_config(tokenizer_config, sentence_config)->tokens_max;
+    return parse_tokenizer_config(tokenizer_config, sentence_config)->tokens_max;
   };
   EXPECT_EQ(length("", ""), std::nullopt);
   EXPECT_EQ(length(R"({"model_max_length":512})", ""), 512u);
@@ -47,7 +47,7 @@ TEST(TokeniserConfig, TheSentenceLengthGoesBeforeTheTokenisers) {
   EXPECT_EQ(length(R"({"model_max_length":1000000000000000019884624838656})", ""), std::nullopt);
 }
 
-TEST(TokeniserConfig, AnotherTokeniserIsRefusedInOneSentence) {
+TEST(TokenizerConfig, AnotherTokenizerIsRefusedInOneSentence) {
   for (const auto& [json, why] : std::initializer_list<std::pair<const char*, const char*>>{
            {R"({"tokenizer_class":"MPNetTokenizer"})", "MPNetTokenizer is not BertTokenizer"},
            {R"({"unk_token":"<unk>"})", "unk_token is not [UNK]"},
@@ -57,11 +57,11 @@ TEST(TokeniserConfig, AnotherTokeniserIsRefusedInOneSentence) {
            {R"({"model_max_length":1})", "model_max_length is not a whole number"},
            {"[]", "not an object"},
            {"{", "tokenizer_config.json: "}}) {
-    const auto status = parse_tokeniser_config(json, "").status();
+    const auto status = parse_tokenizer_config(json, "").status();
     EXPECT_EQ(status.code(), absl::StatusCode::kInvalidArgument) << json;
     EXPECT_THAT(std::string(status.message()), HasSubstr(why)) << json;
   }
-  EXPECT_FALSE(parse_tokeniser_config("", R"({"max_seq_length":2.5})").ok());
+  EXPECT_FALSE(parse_tokenizer_config("", R"({"max_seq_length":2.5})").ok());
 }
 
 std::string tokenizer_json(std::string_view vocabulary, std::string_view more = "") {

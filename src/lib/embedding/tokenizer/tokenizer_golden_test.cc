@@ -21,10 +21,10 @@ std::vector<TokenId> read_ids(const json::Value& value) {
   return ids;
 }
 
-// testdata/tokeniser_cases.jsonl: texts that tokenisers get wrong, with the ids that the tokenizers
+// testdata/tokenizer_cases.jsonl: texts that tokenizers get wrong, with the ids that the tokenizers
 // library gives for all-MiniLM-L6-v2 ("ids_as_text" where special tokens as text give others). Made
 // by tools/reference_tokenizer.py --cases, which fills the ids in.
-TEST(TokeniserGolden, EveryCaseHasTheIdsOfTheReference) {
+TEST(TokenizerGolden, EveryCaseHasTheIdsOfTheReference) {
   const char* folder = std::getenv("BOOKSTORE_MODEL_DIR");
   if (folder == nullptr) GTEST_SKIP() << "no vocabulary: BOOKSTORE_MODEL_DIR is not set";
   const auto files = ModelFiles::open(folder);
@@ -32,7 +32,7 @@ TEST(TokeniserGolden, EveryCaseHasTheIdsOfTheReference) {
   ASSERT_TRUE(files->check(kAllMiniLmL6V2).ok()) << "another model has other ids";
   const auto tokens = files->tokens();
   ASSERT_TRUE(tokens.ok()) << tokens.status();
-  const Tokeniser tokeniser(*Vocabulary::make(*tokens));
+  const Tokenizer tokenizer(*Vocabulary::make(*tokens));
 
   std::ifstream file(fs::path(BOOKSTORE_SOURCE_DIR) /
                      "src/lib/embedding/testdata/tokenizer_cases.jsonl");
@@ -45,10 +45,10 @@ TEST(TokeniserGolden, EveryCaseHasTheIdsOfTheReference) {
     const std::string text(object.at("text").get_string());
     const std::string why(object.at("why").get_string());
     reasons.insert(why);
-    EXPECT_EQ(tokeniser.encode(text, 256, SpecialTokens::kAsIds), read_ids(object.at("ids")))
+    EXPECT_EQ(tokenizer.encode(text, 256, SpecialTokens::kAsIds), read_ids(object.at("ids")))
         << why << ": " << line;
     const auto* as_text = object.if_contains("ids_as_text");
-    EXPECT_EQ(tokeniser.encode(text, 256, SpecialTokens::kAsText),
+    EXPECT_EQ(tokenizer.encode(text, 256, SpecialTokens::kAsText),
               read_ids(as_text == nullptr ? object.at("ids") : *as_text))
         << why << ": " << line;
   }

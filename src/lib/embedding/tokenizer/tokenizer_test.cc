@@ -29,31 +29,31 @@ Vocabulary small_vocabulary() {
 
 enum Id : TokenId { kPad, kUnk, kCls, kSep, kMask, kA, kBook, kShop, kS, kShopPart };
 
-class TokeniserTest : public testing::Test {
+class TokenizerTest : public testing::Test {
  protected:
   std::vector<TokenId> ids(std::string_view text, size_t length_max = 256) const {
-    return tokeniser_.encode(text, length_max, SpecialTokens::kAsIds);
+    return tokenizer_.encode(text, length_max, SpecialTokens::kAsIds);
   }
   std::vector<TokenId> ids_of_user_text(std::string_view text) const {
-    return tokeniser_.encode(text, 256, SpecialTokens::kAsText);
+    return tokenizer_.encode(text, 256, SpecialTokens::kAsText);
   }
   // The same token ids as a sentence of known words.
   void expect_same(std::string_view a, std::string_view b) const { EXPECT_EQ(ids(a), ids(b)) << a; }
 
-  const Tokeniser tokeniser_{small_vocabulary()};
+  const Tokenizer tokenizer_{small_vocabulary()};
 };
 
-TEST_F(TokeniserTest, TheLongestPieceWinsAndTheRestContinuesTheWord) {
+TEST_F(TokenizerTest, TheLongestPieceWinsAndTheRestContinuesTheWord) {
   EXPECT_EQ(ids("bookshop"), (std::vector<TokenId>{kCls, kBook, kShopPart, kSep}));
   EXPECT_EQ(ids("book shops"), (std::vector<TokenId>{kCls, kBook, kShop, kS, kSep}));
   EXPECT_EQ(ids(""), (std::vector<TokenId>{kCls, kSep}));
 }
 
-TEST_F(TokeniserTest, AWordWithOneUnknownPartIsOneUnknown) {
+TEST_F(TokenizerTest, AWordWithOneUnknownPartIsOneUnknown) {
   EXPECT_EQ(ids("bookx a"), (std::vector<TokenId>{kCls, kUnk, kA, kSep}));
 }
 
-TEST_F(TokeniserTest, AWordOfMoreThanAHundredCharactersIsUnknown) {
+TEST_F(TokenizerTest, AWordOfMoreThanAHundredCharactersIsUnknown) {
   EXPECT_EQ(ids(std::string(100, 'a')).size(), 102u);
   EXPECT_EQ(ids(std::string(101, 'a')), (std::vector<TokenId>{kCls, kUnk, kSep}));
   // Counted after accents are gone.
@@ -62,25 +62,25 @@ TEST_F(TokeniserTest, AWordOfMoreThanAHundredCharactersIsUnknown) {
   EXPECT_EQ(ids(accented).size(), 102u);
 }
 
-TEST_F(TokeniserTest, SpecialTokensAreCutOutOfTheRawText) {
+TEST_F(TokenizerTest, SpecialTokensAreCutOutOfTheRawText) {
   EXPECT_EQ(ids("[MASK]book"), (std::vector<TokenId>{kCls, kMask, kBook, kSep}));
   EXPECT_EQ(ids("a[SEP][PAD]a"), (std::vector<TokenId>{kCls, kA, kSep, kPad, kA, kSep}));
   EXPECT_EQ(ids("[mask]"), (std::vector<TokenId>{kCls, kUnk, kUnk, kUnk, kSep}));
 }
 
-TEST_F(TokeniserTest, InUserTextSpecialTokensAreText) {
+TEST_F(TokenizerTest, InUserTextSpecialTokensAreText) {
   EXPECT_EQ(ids_of_user_text("a[SEP]book"), ids("a [ SEP ] book"));
   EXPECT_EQ(ids_of_user_text("[CLS]"), (std::vector<TokenId>{kCls, kUnk, kUnk, kUnk, kSep}));
   EXPECT_EQ(ids_of_user_text("a book"), ids("a book"));
 }
 
-TEST_F(TokeniserTest, ACasedModelKeepsCaseAndAccents) {
+TEST_F(TokenizerTest, ACasedModelKeepsCaseAndAccents) {
   const auto vocabulary =
       Vocabulary::parse("[PAD]\n[UNK]\n[CLS]\n[SEP]\n[MASK]\nA\né\ni\u0307\na\n");
-  const auto encode = [&](std::string_view text, TokeniserOptions options) {
-    return Tokeniser(*vocabulary, options).encode(text, 16, SpecialTokens::kAsText).at(1);
+  const auto encode = [&](std::string_view text, TokenizerOptions options) {
+    return Tokenizer(*vocabulary, options).encode(text, 16, SpecialTokens::kAsText).at(1);
   };
-  const TokeniserOptions cased = {.strips_accents = false, .lowers_case = false};
+  const TokenizerOptions cased = {.strips_accents = false, .lowers_case = false};
   EXPECT_EQ(encode("A", cased), 5);
   EXPECT_EQ(encode("é", cased), 6);
   EXPECT_EQ(encode("e\u0301", cased), kUnk);  // nothing composes
@@ -90,14 +90,14 @@ TEST_F(TokeniserTest, ACasedModelKeepsCaseAndAccents) {
   EXPECT_EQ(encode("\u0130", {.strips_accents = false, .lowers_case = false}), kUnk);
 }
 
-TEST_F(TokeniserTest, CjkIsSpacedOnlyWhereTheModelWantsIt) {
-  const Tokeniser joining(small_vocabulary(), {.spaces_cjk = false});
+TEST_F(TokenizerTest, CjkIsSpacedOnlyWhereTheModelWantsIt) {
+  const Tokenizer joining(small_vocabulary(), {.spaces_cjk = false});
   EXPECT_EQ(ids("中文").size(), 4u);
   EXPECT_EQ(joining.encode("中文", 16, SpecialTokens::kAsText),
             (std::vector<TokenId>{kCls, kUnk, kSep}));
 }
 
-TEST_F(TokeniserTest, AccentsCaseAndCompositionDoNotMatter) {
+TEST_F(TokenizerTest, AccentsCaseAndCompositionDoNotMatter) {
   expect_same("\u00C9tude", "etude");
   expect_same("E\u0301TUDE", "etude");
   expect_same("\u0130stanbul", "istanbul");  // I with dot: a mark, then lower case
@@ -107,7 +107,7 @@ TEST_F(TokeniserTest, AccentsCaseAndCompositionDoNotMatter) {
   expect_same("\u03A3\u03A3", "\u03C3\u03C3");  // no final sigma
 }
 
-TEST_F(TokeniserTest, InvisibleCharactersJoinAndSpacesSplit) {
+TEST_F(TokenizerTest, InvisibleCharactersJoinAndSpacesSplit) {
   expect_same("bo\u00ADok", "book");  // soft hyphen
   expect_same("bo\u200D\uFEFFok", "book");
   expect_same(std::string_view("bo\0ok", 5), "book");
@@ -115,12 +115,12 @@ TEST_F(TokeniserTest, InvisibleCharactersJoinAndSpacesSplit) {
   expect_same("bo\xFFok", "book");  // not UTF-8
 }
 
-TEST_F(TokeniserTest, PunctuationAndCjkStandAlone) {
+TEST_F(TokenizerTest, PunctuationAndCjkStandAlone) {
   expect_same("a!a.", "a ! a .");
   expect_same("a中文a", "a 中 文 a");
 }
 
-TEST_F(TokeniserTest, CutToTheLengthWithBothEnds) {
+TEST_F(TokenizerTest, CutToTheLengthWithBothEnds) {
   EXPECT_EQ(ids("a a a a", 4), (std::vector<TokenId>{kCls, kA, kA, kSep}));
   EXPECT_EQ(ids("bookshop", 3), (std::vector<TokenId>{kCls, kBook, kSep}));
   EXPECT_EQ(ids("a", 2), (std::vector<TokenId>{kCls, kSep}));
@@ -160,13 +160,13 @@ RC_GTEST_PROP(Unicode, DecomposingTwiceChangesNothing, ()) {
 }
 
 // Whatever people write: it stays between one [CLS] and one [SEP] and holds no mask.
-RC_GTEST_PROP(Tokeniser, UserTextNeverEndsOrMasksItself, ()) {
-  static const Tokeniser tokeniser(small_vocabulary());
+RC_GTEST_PROP(Tokenizer, UserTextNeverEndsOrMasksItself, ()) {
+  static const Tokenizer tokenizer(small_vocabulary());
   const auto parts = *rc::gen::container<std::vector<std::string>>(rc::gen::element<std::string>(
       "[SEP]", "[CLS]", "[MASK]", "[PAD]", "[", "]", "SEP", "[SE\u00ADP]", "a", " ", "book"));
   std::string text;
   for (const std::string& part : parts) text += part;
-  const auto ids = tokeniser.encode(text, 256, SpecialTokens::kAsText);
+  const auto ids = tokenizer.encode(text, 256, SpecialTokens::kAsText);
   for (const TokenId special : {kPad, kCls, kSep, kMask}) {
     RC_ASSERT(std::count(ids.begin() + 1, ids.end() - 1, special) == 0);
   }
@@ -174,10 +174,10 @@ RC_GTEST_PROP(Tokeniser, UserTextNeverEndsOrMasksItself, ()) {
 
 // What is dropped leaves no trace, so it also makes no difference which way through the code, the
 // one for ASCII or the one for everything, a text takes.
-RC_GTEST_PROP(Tokeniser, AnInvisibleCharacterAnywhereChangesNothing, ()) {
+RC_GTEST_PROP(Tokenizer, AnInvisibleCharacterAnywhereChangesNothing, ()) {
   const auto options = *rc::gen::element(
-      TokeniserOptions{}, TokeniserOptions{.strips_accents = false, .lowers_case = false});
-  const Tokeniser tokeniser(small_vocabulary(), options);
+      TokenizerOptions{}, TokenizerOptions{.strips_accents = false, .lowers_case = false});
+  const Tokenizer tokenizer(small_vocabulary(), options);
   const auto parts = *rc::gen::container<std::vector<std::string>>(rc::gen::oneOf(
       rc::gen::map(rc::gen::arbitrary<char>(), [](char c) { return std::string(1, c & 0x7F); }),
       rc::gen::element<std::string>("book", "Shop", "s", " ", "a", ".", "\u00E9", "e\u0301\u0323",
@@ -188,16 +188,16 @@ RC_GTEST_PROP(Tokeniser, AnInvisibleCharacterAnywhereChangesNothing, ()) {
     interrupted += part + *rc::gen::element<std::string>("", "\u200B", "\uFEFF");
   }
   const auto length = *rc::gen::inRange<size_t>(2, 40);
-  RC_ASSERT(tokeniser.encode(plain, length, SpecialTokens::kAsText) ==
-            tokeniser.encode(interrupted, length, SpecialTokens::kAsText));
+  RC_ASSERT(tokenizer.encode(plain, length, SpecialTokens::kAsText) ==
+            tokenizer.encode(interrupted, length, SpecialTokens::kAsText));
 }
 
-RC_GTEST_PROP(Tokeniser, AShorterLimitGivesABeginningOfTheLonger, (const std::string& text)) {
-  static const Tokeniser tokeniser(small_vocabulary());
+RC_GTEST_PROP(Tokenizer, AShorterLimitGivesABeginningOfTheLonger, (const std::string& text)) {
+  static const Tokenizer tokenizer(small_vocabulary());
   const auto specials = *rc::gen::element(SpecialTokens::kAsText, SpecialTokens::kAsIds);
-  const auto whole = tokeniser.encode(text, 256, specials);
+  const auto whole = tokenizer.encode(text, 256, specials);
   const auto length = *rc::gen::inRange<size_t>(2, 20);
-  auto part = tokeniser.encode(text, length, specials);
+  auto part = tokenizer.encode(text, length, specials);
   RC_ASSERT(part.size() == std::min(length, whole.size()));
   RC_ASSERT(part.back() == kSep);
   part.pop_back();

@@ -2,8 +2,8 @@
 
 #include <string>
 
-// The few Unicode facts that the tokeniser needs, each in the Unicode version that the reference
-// tokeniser has it in (tools/make_unicode_tables.py says which). Pure; any thread.
+// The few Unicode facts that the tokenizer needs, each in the Unicode version that the reference
+// tokenizer has it in (tools/make_unicode_tables.py says which). Pure; any thread.
 namespace bookstore::embedding {
 
 // Control, format and private use characters, and U+FFFD: they vanish and join their neighbours.

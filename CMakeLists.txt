@@ -1,4 +1,4 @@
-# The table of contents: folders in the order of their layers (docs/ARCHITECTURE.md).
+# Adds the source folders in layer order (docs/ARCHITECTURE.md).
 cmake_minimum_required(VERSION 3.25)
 project(bookstore VERSION 0.1.0 LANGUAGES CXX)
 
@@ -7,7 +7,7 @@ include(compiler)
 include(crash_points)
 include(externals)
 include(layers)
-enable_testing()
+include(testing)
 
 foreach(folder IN ITEMS
     # layer 0

@@ -1,10 +1,10 @@
-# One process a file. The binary of ./bookstore's commands is `bookstore`, the others are services.
+# Each <name>_main.cc becomes the target <name>_main and the binary bin/<name>. `bookstore` and
+# `bookstorectl` are the command-line tools; the others are the services. `apps` builds them all.
+add_custom_target(apps)
+
 function(app name)
-  if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${name}_main.cc")
-    # Target `inventory_main`, binary bin/inventory: the library of that name has the bare name.
-    bookstore_app(NAME ${name}_main OUTPUT ${name}
-                  SRCS "${CMAKE_CURRENT_SOURCE_DIR}/${name}_main.cc" DEPS ${ARGN})
-  endif()
+  bookstore_app(NAME ${name}_main OUTPUT ${name} SRCS ${name}_main.cc DEPS ${ARGN})
+  add_dependencies(apps ${name}_main)
 endfunction()
 
 app(transaction_verification transaction_verification process)

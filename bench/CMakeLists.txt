@@ -1,12 +1,12 @@
-# What measures, in binaries that no shop runs. bench/ may include src/, never the other way round.
+# Benchmark binaries. bench/ may include src/, but src/ must not include bench/.
 
-# Orders at a steady rate, when they ended, and what a platform used meanwhile.
+# The open-loop load generator and its measurement helpers. tests/chaos links it too.
 add_library(bench_load STATIC load/disk_probe.cc load/latency_histogram.cc load/load.cc load/load_connection.cc
   load/order_ends.cc load/own_platform.cc load/platform_reading.cc load/schedule.cc load/stretch.cc)
 target_include_directories(bench_load PUBLIC "${CMAKE_SOURCE_DIR}")
 target_link_libraries(bench_load PUBLIC cli)
 
-# The little of etcd's API that `bench cluster` calls.
+# The subset of etcd's API that `bench cluster` calls.
 set(etcd_api "${CMAKE_CURRENT_BINARY_DIR}/bench/cluster/etcd")
 add_custom_command(
   OUTPUT "${etcd_api}.pb.cc" "${etcd_api}.pb.h"
@@ -14,12 +14,14 @@ add_custom_command(
           --cpp_out "${CMAKE_CURRENT_BINARY_DIR}" "${CMAKE_SOURCE_DIR}/bench/cluster/etcd.proto"
   DEPENDS cluster/etcd.proto
   VERBATIM)
+add_custom_target(bench_etcd_header DEPENDS "${etcd_api}.pb.h")
+add_dependencies(generated_headers bench_etcd_header)
 add_library(bench_etcd_api STATIC "${etcd_api}.pb.cc")
 target_compile_options(bench_etcd_api PRIVATE -w)
 target_include_directories(bench_etcd_api SYSTEM PUBLIC "${CMAKE_CURRENT_BINARY_DIR}")
 target_link_libraries(bench_etcd_api PUBLIC protobuf::libprotobuf)
 
-# What is computed without a platform: the tests know it by heart.
+# Code that needs no running platform and is covered by unit tests.
 add_library(bench_studies STATIC
   embedding/peer_process.cc
   recommend/list_metrics.cc recommend/purchase_history.cc recommend/recommendation_study.cc
@@ -28,7 +30,7 @@ add_library(bench_studies STATIC
 target_include_directories(bench_studies PUBLIC "${CMAKE_SOURCE_DIR}")
 target_link_libraries(bench_studies PUBLIC catalogue_core platform suggestions)
 
-# One folder a subject: `./bookstore bench SUBJECT`.
+# The subcommands of `./bookstore bench`, one folder per area.
 add_library(bench STATIC
   commands.cc
   checkout/checkout_bench.cc checkout/checkout_report.cc checkout/outage_bench.cc checkout/overload_bench.cc
@@ -42,7 +44,7 @@ add_library(bench STATIC
   recommend/recommend_bench.cc
   search/crossover_bench.cc search/search_bench.cc)
 target_link_libraries(bench PUBLIC bench_load bench_studies bench_etcd_api checkout contracts)
-# Each bench has a Load and a Report of its own.
+# Several benchmarks define file-local types with the same name, which a unity build would merge.
 set_target_properties(bench PROPERTIES UNITY_BUILD OFF)
 
 add_executable(bookstore_bench main.cc)
@@ -55,7 +57,7 @@ bookstore_test(NAME bench_test DEPS bench_load bench_studies EXTERNAL rapidcheck
        recommend/list_metrics_test.cc recommend/recommendation_study_test.cc
        search/generated_catalogue_test.cc search/ranking_quality_test.cc)
 
-# Micro benchmarks, by hand: build/release/bench/<name>.
+# Microbenchmarks. Run them directly: build/release/bench/<name>.
 find_package(benchmark REQUIRED)
 add_executable(tokenizer_bench embedding/tokenizer_bench.cc)
 target_link_libraries(tokenizer_bench PRIVATE embedding benchmark::benchmark)

@@ -1,4 +1,4 @@
-# Compiler, warnings, sanitizers. Nothing about the project's own structure.
+# Compiler flags, warnings and sanitizers.
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
@@ -18,15 +18,27 @@ if(BOOKSTORE_CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
   set(CMAKE_CXX_COMPILER_LAUNCHER ${BOOKSTORE_CCACHE})
 endif()
 
-option(BOOKSTORE_UNITY "Compile the files of a library in groups: a third of the time" OFF)
+option(BOOKSTORE_UNITY "Use unity builds, which take about a third of the time" OFF)
 
-# A failed CHECK names src/…, wherever it was built; and ccache knows an object again in another clone.
+# Makes __FILE__ relative, so that CHECK messages show src/... and ccache hits across clones.
 add_compile_options("-fmacro-prefix-map=${CMAKE_SOURCE_DIR}/=")
-add_compile_options(-pthread)  # for all alike, so that tests can share their precompiled headers
+add_compile_options(-pthread)  # set globally, so that tests can share precompiled headers
 add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wnon-virtual-dtor -Wno-missing-field-initializers)
 
-# Counts how often each line runs (--suite coverage). Unoptimised, so that lines stay lines.
-option(BOOKSTORE_COVERAGE "Count which lines run" OFF)
+# In a unity build GCC treats each .cc file as a header and warns about its anonymous namespace.
+if(BOOKSTORE_UNITY AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  add_compile_options(-Wno-subobject-linkage)
+endif()
+
+# CI sets the environment variable. It is off by default, so that a new compiler's warnings cannot
+# stop a shop from building. Sanitizer builds are exempt: instrumentation causes false warnings.
+option(BOOKSTORE_WERROR "Treat warnings as errors" "$ENV{BOOKSTORE_WERROR}")
+if(BOOKSTORE_WERROR AND NOT BOOKSTORE_SANITIZE)
+  add_compile_options(-Werror)
+endif()
+
+# Line coverage (--suite coverage). Built without optimisation, so that counts map to source lines.
+option(BOOKSTORE_COVERAGE "Instrument for line coverage" OFF)
 if(BOOKSTORE_COVERAGE)
   add_compile_options(--coverage -O0)
   add_link_options(--coverage)

@@ -1,5 +1,5 @@
-# Every outside library, and the only folders that may link it: "who can touch X" is one grep here.
-# A target names what it needs in EXTERNAL; layers.cmake stops the configure elsewhere.
+# Declares every third-party library and the folders that may link it. A target lists the ones it
+# needs in EXTERNAL; layers.cmake fails the configure step if its folder is not allowed.
 find_package(Threads REQUIRED)
 find_package(absl REQUIRED)
 find_package(Protobuf CONFIG QUIET)
@@ -21,7 +21,7 @@ find_library(PQ_LIBRARY pq REQUIRED)
 find_path(PQ_INCLUDE libpq-fe.h PATH_SUFFIXES postgresql REQUIRED)
 find_library(DNNL_LIBRARY dnnl REQUIRED)
 find_library(RAPIDCHECK_LIBRARY rapidcheck)
-# A sanitizer brings an allocator of its own.
+# Sanitizers provide their own allocator.
 if(NOT BOOKSTORE_SANITIZE)
   find_library(JEMALLOC_LIBRARY jemalloc REQUIRED)
 endif()
@@ -47,7 +47,7 @@ bookstore_external(pq          "postgres"                            ${PQ_LIBRAR
 bookstore_external(dnnl        "embedding"                           ${DNNL_LIBRARY})
 bookstore_external(cli11       "process;cli"                         CLI11::CLI11)
 bookstore_external(jemalloc    "process"                             ${JEMALLOC_LIBRARY})
-# Header-only: Beast belongs to http, Boost.JSON (compiled in json/json.cc) to json.
+# Header-only. http uses Beast; json uses Boost.JSON, which is compiled in json/json.cc.
 bookstore_external(boost       "http;json"                           )
 bookstore_external(curl        "covers"                              CURL::libcurl)
 bookstore_external(zlib        "http"                                ZLIB::ZLIB)

@@ -1,8 +1,9 @@
-# The house rules as a program:
-#   bookstore_library(NAME inventory LAYER 4 HDRS … SRCS … DEPS … EXTERNAL …)
-# stops the configure when a dependency's layer is not lower, when an outside library is linked in
-# a folder that does not own it, and (bookstore_check_includes) when a file includes a header of a
-# target it does not depend on. A pure half, `<name>_core`, sits in the same folder one target lower.
+# Enforces the layering rules. A library is declared with
+#   bookstore_library(NAME inventory LAYER 4 HDRS ... SRCS ... DEPS ... EXTERNAL ...)
+# The configure step fails if a dependency is not in a lower layer, if a folder links a third-party
+# library that it may not use, or (bookstore_check_includes) if a file includes a header of a target
+# that it does not depend on. A module's I/O-free logic is a separate, lower target, `<name>_core`,
+# in the same folder.
 
 define_property(GLOBAL PROPERTY bookstore_libraries)
 
@@ -15,7 +16,7 @@ function(bookstore_use_externals target folder)
   foreach(external IN LISTS ARGN)
     get_property(owners GLOBAL PROPERTY bookstore_external_owners_${external})
     if(NOT owners)
-      message(FATAL_ERROR "${target}: unknown outside library '${external}'; add it to cmake/externals.cmake")
+      message(FATAL_ERROR "${target}: unknown third-party library '${external}'; add it to cmake/externals.cmake")
     endif()
     if(NOT owners STREQUAL "*" AND NOT folder IN_LIST owners)
       message(FATAL_ERROR "${target}: '${external}' may be linked in ${owners} only, not in ${folder}")
@@ -25,9 +26,9 @@ function(bookstore_use_externals target folder)
   endforeach()
 endfunction()
 
-# What mostly waits, or runs once when somebody types a command, is not worth a quarter of the compiler's
-# time. Small functions are inlined all the same: without that an order costs a twentieth more.
-function(bookstore_quick_to_build target)
+# Compiles I/O-bound and run-once code at -O1, which saves a quarter of the compile time. Small
+# functions are still inlined; without that, an order costs 5% more.
+function(bookstore_optimize_for_build_time target)
   if(BOOKSTORE_UNITY AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     target_compile_options(${target} PRIVATE -O1 -finline-small-functions -findirect-inlining)
   endif()
@@ -46,13 +47,13 @@ function(bookstore_library)
     endif()
     if(NOT dep_layer LESS LIB_LAYER)
       message(FATAL_ERROR "${LIB_NAME} (layer ${LIB_LAYER}) may not link ${dep} (layer ${dep_layer}): "
-                          "a target links lower layers only")
+                          "a target may only link lower layers")
     endif()
   endforeach()
   if(LIB_SRCS)
     add_library(${LIB_NAME} STATIC ${LIB_SRCS})
   else()
-    # A library of headers still needs one object so that every library is linked in the same way.
+    # A header-only library gets an empty object file, so that all libraries link the same way.
     file(WRITE "${CMAKE_CURRENT_BINARY_DIR}/${LIB_NAME}_empty.cc" "")
     add_library(${LIB_NAME} STATIC "${CMAKE_CURRENT_BINARY_DIR}/${LIB_NAME}_empty.cc")
   endif()
@@ -60,15 +61,16 @@ function(bookstore_library)
   target_link_libraries(${LIB_NAME} PUBLIC ${LIB_DEPS})
   bookstore_use_externals(${LIB_NAME} ${folder} ${LIB_EXTERNAL})
   set_target_properties(${LIB_NAME} PROPERTIES VERIFY_INTERFACE_HEADER_SETS ON)
-  # Reads each header once for up to 24 files. Names in anonymous namespaces therefore differ within a
-  # library; `dev` compiles file by file, so that a missing include shows.
+  # A unity build parses each header once per 24 files, so names in anonymous namespaces must be
+  # unique within a library. The `dev` preset compiles each file separately, which exposes missing
+  # includes.
   if(BOOKSTORE_UNITY)
     set_target_properties(${LIB_NAME} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 24)
   endif()
-  # A service's shell waits for sockets, disks and the database. What computes lies in its core and in
-  # the layers below.
+  # Above layer 2, libraries mostly wait for sockets, disks and the database. CPU-bound code is in
+  # the `_core` targets and the lower layers.
   if(LIB_LAYER GREATER 2 AND NOT LIB_NAME MATCHES "_core$")
-    bookstore_quick_to_build(${LIB_NAME})
+    bookstore_optimize_for_build_time(${LIB_NAME})
   endif()
 
   set_property(GLOBAL APPEND PROPERTY bookstore_libraries ${LIB_NAME})
@@ -92,81 +94,18 @@ function(bookstore_library)
   set_property(GLOBAL PROPERTY bookstore_files_${LIB_NAME} "${files}")
 endfunction()
 
-# What nearly every test includes, read by the compiler once for all of them. `dev` does without, so that a
-# missing include shows.
-if(BOOKSTORE_UNITY)
-  file(WRITE "${CMAKE_BINARY_DIR}/test_headers.cc" "")
-  add_library(test_headers OBJECT "${CMAKE_BINARY_DIR}/test_headers.cc")
-  target_link_libraries(test_headers PRIVATE GTest::gtest GTest::gmock)
-  set_target_properties(test_headers PROPERTIES POSITION_INDEPENDENT_CODE OFF)
-  target_compile_options(test_headers PRIVATE -fPIE -O0 -fpch-preprocess)  # as an executable's
-  target_precompile_headers(test_headers PRIVATE
-    <algorithm> <array> <atomic> <chrono> <condition_variable> <filesystem> <fstream> <functional> <map>
-    <memory> <mutex> <optional> <set> <span> <string> <string_view> <thread> <variant> <vector>
-    <absl/status/statusor.h> <absl/strings/str_cat.h> <absl/strings/str_join.h>
-    <google/protobuf/message.h> <gmock/gmock.h> <gtest/gtest.h> <rapidcheck/gtest.h>)
-endif()
-
-# bookstore_test(NAME inventory_test SRCS … DEPS … [EXTERNAL …] [LABELS …] [DATA dir…] [TIMEOUT s])
-# LABELS: fast (the default) runs in every `./bookstore test`; `pure` marks what TSan runs too.
-function(bookstore_test)
-  cmake_parse_arguments(TEST "" "NAME;TIMEOUT" "SRCS;DEPS;EXTERNAL;LABELS;ENVIRONMENT" ${ARGN})
-  if(NOT TEST_LABELS)
-    set(TEST_LABELS fast)
-  endif()
-  if(NOT TEST_TIMEOUT)
-    set(TEST_TIMEOUT 120)
-    if(BOOKSTORE_SANITIZE)
-      set(TEST_TIMEOUT 480)  # embedding_test takes 240 s under ThreadSanitizer
-    endif()
-  endif()
-  get_filename_component(folder "${CMAKE_CURRENT_SOURCE_DIR}" NAME)
-  add_executable(${TEST_NAME} ${TEST_SRCS})
-  target_include_directories(${TEST_NAME} PRIVATE ${BOOKSTORE_INCLUDE_ROOTS} "${CMAKE_SOURCE_DIR}")
-  target_link_libraries(${TEST_NAME} PRIVATE ${TEST_DEPS} GTest::gtest GTest::gmock GTest::gtest_main)
-  foreach(external IN LISTS TEST_EXTERNAL)
-    get_property(links GLOBAL PROPERTY bookstore_external_${external})
-    target_link_libraries(${TEST_NAME} PRIVATE ${links})
-  endforeach()
-  # Only where it is read: ccache knows all others again in another clone.
-  foreach(source IN LISTS TEST_SRCS)
-    file(STRINGS "${source}" reads_it REGEX "BOOKSTORE_SOURCE_DIR" LIMIT_COUNT 1)
-    if(reads_it)
-      set_property(SOURCE "${source}" APPEND PROPERTY COMPILE_DEFINITIONS
-                   BOOKSTORE_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
-    endif()
-  endforeach()
-  # Most of a test's time at the compiler is headers and templates that run once.
-  if(BOOKSTORE_UNITY)
-    set_target_properties(${TEST_NAME} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 24)
-    target_compile_options(${TEST_NAME} PRIVATE -O0 -fpch-preprocess)
-    target_precompile_headers(${TEST_NAME} REUSE_FROM test_headers)
-  endif()
-  if("fast" IN_LIST TEST_LABELS)
-    add_dependencies(fast_tests ${TEST_NAME})
-  endif()
-  add_test(NAME ${TEST_NAME} COMMAND ${TEST_NAME} WORKING_DIRECTORY "${CMAKE_SOURCE_DIR}")
-  set_tests_properties(${TEST_NAME} PROPERTIES LABELS "${TEST_LABELS}" TIMEOUT ${TEST_TIMEOUT})
-  if(TEST_ENVIRONMENT)
-    set_tests_properties(${TEST_NAME} PROPERTIES ENVIRONMENT "${TEST_ENVIRONMENT}")
-  endif()
-endfunction()
-
-# All that `./bookstore test` runs, without what only measures or attacks a platform.
-add_custom_target(fast_tests)
-
-# One process: apps/<name>_main.cc. All binaries land in <build>/bin.
+# Declares an executable (apps/<name>_main.cc). All executables are written to <build>/bin.
 function(bookstore_app)
   cmake_parse_arguments(APP "" "NAME;OUTPUT" "SRCS;DEPS" ${ARGN})
   add_executable(${APP_NAME} ${APP_SRCS})
   target_link_libraries(${APP_NAME} PRIVATE ${APP_DEPS})
-  bookstore_quick_to_build(${APP_NAME})
+  bookstore_optimize_for_build_time(${APP_NAME})
   set_target_properties(${APP_NAME} PROPERTIES OUTPUT_NAME ${APP_OUTPUT}
                         RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin")
 endfunction()
 
-# Products never include what measures them, and neither includes what attacks it. The tests beside
-# their sources may: they need tests/fakes.
+# Fails if a file in `folder` includes a header from one of the folders in ARGN. Unit tests next to
+# their sources are exempt, because they need tests/fakes.
 function(bookstore_check_direction folder)
   file(GLOB_RECURSE files "${CMAKE_SOURCE_DIR}/${folder}/*.cc" "${CMAKE_SOURCE_DIR}/${folder}/*.h")
   list(JOIN ARGN "|" forbidden)

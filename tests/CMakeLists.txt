@@ -1,6 +1,13 @@
-# Tests that belong to no single folder of src, and the fakes of all.
-foreach(folder IN ITEMS fakes docs history chaos integration failover canary clean_up crash_points faults models conformance scenarios/raft sim upgrade fuzz)
-  if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt")
-    add_subdirectory(${folder})
-  endif()
+# Tests that span several modules, and the fakes that all tests share.
+foreach(folder IN ITEMS fakes docs layers history chaos integration failover canary clean_up crash_points faults
+        models conformance scenarios/raft sim upgrade fuzz)
+  add_subdirectory(${folder})
 endforeach()
+
+bookstore_command_test(NAME database_start BUILDS bookstore_main
+  COMMAND tests/harness/database.sh start "${CMAKE_BINARY_DIR}")
+bookstore_command_test(NAME database_stop COMMAND tests/harness/database.sh stop "${CMAKE_BINARY_DIR}")
+set_tests_properties(database_start PROPERTIES FIXTURES_SETUP database)
+set_tests_properties(database_stop PROPERTIES FIXTURES_CLEANUP database)
+
+include(suites.cmake)

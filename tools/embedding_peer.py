@@ -1,12 +1,12 @@
 #!/usr/bin/env python3
-"""The two libraries that `./bookstore bench embedding --peer` compares with, as a child process.
+"""Runs the two baseline libraries as a child process of `./bookstore bench embedding --peer`.
 
 usage: embedding_peer.py MODEL_FOLDER WORK_FOLDER THREADS
 
-Reads one JSON object a line from stdin and answers each with one:
+Reads one JSON request per line from stdin and writes one JSON response per line:
   {"engine": "torch"|"onnxruntime", "texts": ["…"], "show": N}
     -> {"seconds": S, "vectors": [the first N]}
-All texts are encoded together: tokenised, padded in batches of 32 of about one length, pooled and
+All texts are encoded together: tokenized, padded in batches of 32 of similar length, pooled and
 normalised. The first line it prints is {"torch": VERSION, "onnxruntime": VERSION}.
 """
 import json
@@ -20,7 +20,7 @@ os.environ["OMP_NUM_THREADS"] = str(THREADS)
 os.environ["TOKENIZERS_PARALLELISM"] = "false" if THREADS == 1 else "true"
 os.environ["HF_HUB_OFFLINE"] = os.environ["TRANSFORMERS_OFFLINE"] = "1"
 
-# The export warns of what a general one could get wrong; the vectors are compared afterwards.
+# The ONNX export warns about cases that do not apply here; the benchmark compares the vectors.
 warnings.simplefilter("ignore")
 
 import numpy
@@ -38,7 +38,7 @@ transformers.utils.logging.disable_progress_bar()
 
 
 class Torch:
-    """sentence-transformers as its users call it: fp32, its own sorting and batches of 32."""
+    """sentence-transformers with its defaults: fp32, sorted by length, batches of 32."""
 
     def __init__(self):
         torch.set_num_threads(THREADS)
@@ -52,7 +52,7 @@ class Torch:
 
 
 class OnnxRuntime:
-    """The same network exported, all of ONNX Runtime's graph optimisations, padded batches."""
+    """The same network exported to ONNX, with all graph optimisations and padded batches."""
 
     def __init__(self):
         options = onnxruntime.SessionOptions()
@@ -111,12 +111,12 @@ class OnnxRuntime:
 
 
 def main():
-    # Libraries print; stdout is for answers alone.
-    answers = os.fdopen(os.dup(1), "w", buffering=1)
+    # Libraries print to stdout, so redirect it to stderr and keep the original for responses.
+    responses = os.fdopen(os.dup(1), "w", buffering=1)
     os.dup2(2, 1)
     engines = {"torch": Torch(), "onnxruntime": OnnxRuntime()}
     print(json.dumps({"torch": torch.__version__, "onnxruntime": onnxruntime.__version__}),
-          file=answers)
+          file=responses)
     for line in sys.stdin:
         request = json.loads(line)
         started = time.perf_counter()
@@ -124,7 +124,7 @@ def main():
             vectors = engines[request["engine"]].encode(request["texts"])
         seconds = time.perf_counter() - started
         shown = [[float(x) for x in vector] for vector in vectors[:request["show"]]]
-        print(json.dumps({"seconds": seconds, "vectors": shown}), file=answers)
+        print(json.dumps({"seconds": seconds, "vectors": shown}), file=responses)
 
 
 if __name__ == "__main__":

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
-# How the scripts speak: one line for a step, one clear sentence for an error.
+# Logging and command helpers shared by the scripts. All messages go to stderr.
 
-say() { printf '%s\n' "$*" >&2; }
+log() { printf '%s\n' "$*" >&2; }
 
 die() {
   printf 'bookstore: %s\n' "$*" >&2
@@ -14,16 +14,17 @@ as_root() {
   elif command -v sudo >/dev/null; then
     sudo "$@"
   else
-    die "this needs root: run it as root, or install sudo ($*)"
+    die "root privileges are required: run as root, or install sudo ($*)"
   fi
 }
 
-# quietly LOG WHAT COMMAND…: runs it with its output in LOG; shows the end of LOG if it fails.
+# quietly LOG DESCRIPTION COMMAND...: runs COMMAND with its output in LOG. On failure, prints the
+# end of LOG and exits.
 quietly() {
-  local log=$1 what=$2
+  local log=$1 description=$2
   shift 2
   mkdir -p -- "$(dirname -- "$log")" || die "cannot write to $(dirname -- "$log")"
   "$@" >"$log" 2>&1 </dev/null && return
   tail -n 30 -- "$log" >&2
-  die "$what failed; the whole output is in $log"
+  die "$description failed; the full output is in $log"
 }

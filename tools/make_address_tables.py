@@ -1,14 +1,14 @@
 #!/usr/bin/env python3
 """Writes src/services/transaction_verification/address_tables.inc and address_examples.inc.
 
-Source: the address metadata that Google publishes for libaddressinput (Apache-2.0), as the PyPI
-package google-i18n-address 3.1.1 carries it (data only; BSD-3-Clause):
+Source: the address metadata that Google publishes for libaddressinput (Apache-2.0), as shipped in
+the PyPI package google-i18n-address 3.1.1 (data only; BSD-3-Clause):
 
     pip download --no-deps google-i18n-address==3.1.1 && unzip -d i18n google_i18n_address-*.whl
     tools/make_address_tables.py i18n/i18naddress/data
 
-Facts carry over (required fields, postal patterns, postal prefixes of regions, examples), with the
-corrections below; the regular expressions become the pattern language of
+Copies required fields, postal patterns, regional postal prefixes and examples, with the
+corrections below. The regular expressions are translated to the pattern language of
 src/services/transaction_verification/postal_pattern.h.
 """
 import json
@@ -24,28 +24,28 @@ except ImportError:
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 OUT = ROOT / "src" / "services" / "transaction_verification"
 SOURCE = "google-i18n-address 3.1.1 (libaddressinput's metadata)"
-# Where the source is behind what the posts do today, or refuses what people there write. Patterns
-# have no blanks and hyphens, and not the country's own letters: those are optional everywhere.
-# Wikipedia's list of postal codes and Shopify's "worldwide" (MIT), which real checkouts have
-# corrected, say the same. Where nobody is sure a code is taken.
-OWN = {
-    # A letter stands before four digits, three letters behind them only where it does.
+# Overrides for countries where the source is outdated or rejects commonly written forms. Patterns
+# omit spaces, hyphens and the country prefix, which are optional everywhere. They agree with
+# Wikipedia's list of postal codes and with Shopify's "worldwide" (MIT), which is corrected from
+# real checkouts. In uncertain cases, the code is accepted.
+PATTERN_OVERRIDES = {
+    # Four digits, or a letter and four digits, optionally followed by three letters.
     "AR": "[1-9]ddd|[A-HJ-NP-Z][1-9]ddd(lll)?",
     "BA": "[78]dddd",
     "BD": "([1-8]d|9[0-4])dd",
     "BY": "2[1-4]dddd",
     "CN": "(0[1-7]|1[0-356]|2[0-7]|3[0-6]|4[0-7]|5[1-7]|6[1-7]|7[1-5]|8[1345]|9[09])dddd",
-    # The department's number.
+    # Starts with the department number.
     "CO": "(0[58]|1[135789]|2[0357]|4[147]|5[024]|6[368]|7[036]|8[1568]|9[14579])dddd",
     "CY": "dddd|99ddd",  # five digits in the north
     "EG": "ddddd(dd)?",  # newer ones have seven digits
-    # The province's number.
+    # Starts with the province number.
     "ES": "(0[1-9]|[1-4]d|5[0-2])ddd",
-    # The department's number; 980 is Monaco, what follows it lies overseas.
+    # Starts with the department number. 980 is Monaco; higher prefixes are overseas.
     "FR": "([0-8]d|9[0-57])ddd|98[4-9]dd",
     "HN": "ddddd|lldddd",
-    # Eircodes: fifteen letters and the digits; the third place is a digit or the W of D6W
-    # (https://www.eircode.ie). Dublin's old districts (4, D4, Dublin 6W) are still written.
+    # Eircodes use digits and fifteen letters; the third character is a digit or the W of D6W
+    # (https://www.eircode.ie). Dublin's old postal districts (4, D4, Dublin 6W) are still in use.
     "IE": "[AC-FHKNPRTV-Y]d[0-9W]" + "[0-9AC-FHKNPRTV-Y]" * 4
           + "|(D|DUBLIN)?([1-9]|[01]d|2[0-4]|6W)",
     "IN": "(1[1-9]|2[0-8]|3[0-46-9]|4d|5[0-36-9]|6[0-47-9]|7d|8[0-5]|9d)dddd",
@@ -57,16 +57,16 @@ OWN = {
     "MT": "lll(ddd?d?)?",
     "MU": "[1-9AR]dddd|dddllddd",
     "NP": "(10|2[12]|3[2-4]|4[45]|5[67])ddd",
-    "PT": "dddd(ddd)?",  # the first four digits name the town
+    "PT": "dddd(ddd)?",  # the first four digits identify the town
     "PY": "dddd(dd)?",  # newer ones have six digits
-    "SA": "ddddd(dddd)?",  # and the building
+    "SA": "ddddd(dddd)?",  # optional four-digit building extension
     "SH": "(ASCN|STHL|TDCU)1ZZ",
     "SV": "dddd",
     "VE": "ddddl?",
 }
-# Codes of overseas territories, for those who call themselves British.
-ALSO = {"GB": "(ASCN|BBND|BIQQ|FIQQ|PCRN|SIQQ|STHL|TDCU|TKCA)1ZZ|GX111AA"}
-# What the sentence about a wrong code shows, where the source's first example is an old one.
+# Codes of overseas territories, for residents who give GB as their country.
+EXTRA_PATTERNS = {"GB": "(ASCN|BBND|BIQQ|FIQQ|PCRN|SIQQ|STHL|TDCU|TKCA)1ZZ|GX111AA"}
+# Examples source_examples in the error message for an invalid code, where the source's first one is outdated.
 EXAMPLES = {
     "AM": "0010", "AR": "C1425CLA", "BH": "317", "CR": "10101", "IE": "D02 AF30", "JP": "100-0001",
     "KH": "120203", "MM": "1508203", "MT": "VLT 1117", "MU": "11106", "PE": "15001", "PY": "001015",
@@ -74,27 +74,28 @@ EXAMPLES = {
     "UZ": "100011", "VI": "00802", "VN": "10000",
 }
 
-# The signs of cars abroad (Vienna Convention on Road Traffic), which Europeans write before codes.
-CARS = {
+# International vehicle registration codes (Vienna Convention on Road Traffic), which are often
+# written before European postal codes.
+VEHICLE_CODES = {
     "AT": "A", "BA": "BIH", "BE": "B", "DE": "D", "EE": "EST", "ES": "E", "FI": "FIN", "FR": "F",
     "HU": "H", "IE": "IRL", "IT": "I", "LI": "FL", "LU": "L", "ME": "MNE", "MK": "NMK", "NO": "N",
     "PT": "P", "RS": "SRB", "SE": "S", "SI": "SLO", "SM": "RSM", "VA": "V", "XK": "RKS",
     "AX": "FI", "FO": "DK", "GL": "DK",
 }
-# These begin with letters that belong to them.
-OWN_LETTERS = {"GG", "IM", "JE"}
+# Countries whose postal codes really start with the country code.
+PREFIX_IS_PART_OF_CODE = {"GG", "IM", "JE"}
 
-# Where no envelope goes without it. Elsewhere the postal code says it, or the city has its name
-# (Madrid, Seoul, Rome).
-REGION_NEEDED = {"AU", "CA", "US"}
-# The country is the city.
+# Countries where delivery requires the region. Elsewhere, it follows from the postal code or has
+# the name of the city (Madrid, Seoul, Rome).
+REGION_REQUIRED = {"AU", "CA", "US"}
+# Countries that need no city.
 CITY_STATES = {"GI", "HK", "MC", "MO", "SG", "SM", "VA"}
-# One code for everybody, or one that the people there leave out.
-CODE_LEFT_OUT = {"BL", "CN", "FK", "GS", "IO", "MF", "PM", "PN", "SH", "TC", "TR", "TW"}
+# Countries with a single postal code, or where it is commonly omitted.
+POSTAL_CODE_OPTIONAL = {"BL", "CN", "FK", "GS", "IO", "MF", "PM", "PN", "SH", "TC", "TR", "TW"}
 
-# Regions whose codes are judged: where the region is needed. Post comes over borders (Jennings in
-# New South Wales has a code of Queensland), so a neighbour's code is taken too. DC and WA are none,
-# but "Washington" is what people write for both.
+# Pairs of adjacent regions in the countries that require a region. A neighbour's postal code is
+# accepted too, because delivery areas cross borders (Jennings in New South Wales has a Queensland
+# code). DC and WA are not adjacent, but both are written as "Washington".
 NEIGHBOURS = {
     "AU": "ACT-NSW JBT-NSW ACT-JBT NSW-QLD NSW-VIC NSW-SA NT-QLD NT-SA NT-WA QLD-SA SA-VIC SA-WA "
           "TAS-VIC",
@@ -110,8 +111,8 @@ NEIGHBOURS = {
           "NJ-NY NJ-PA NM-OK NM-TX NM-UT NV-OR NV-UT NY-PA NY-VT OH-PA OH-WV OK-TX OR-WA "
           "PA-WV SD-WY TN-VA UT-WY VA-WV",
 }
-# How people write them besides.
-REGION_ALSO = {
+# Additional spellings of region names.
+REGION_ALIASES = {
     ("US", "DC"): ["D.C.", "Washington DC", "Washington D.C."],
     ("CA", "NL"): ["NF", "Newfoundland"],
     ("CA", "QC"): ["PQ", "Québec"],
@@ -140,12 +141,12 @@ TERRITORIES = {
            "MP": "Northern Mariana Islands", "PR": "Puerto Rico", "PW": "Palau",
            "VI": "Virgin Islands|U.S. Virgin Islands|US Virgin Islands"},
 }
-# Parts of Saint Helena to ISO 3166-1: Ascension, Tristan da Cunha.
+# Ascension and Tristan da Cunha, which ISO 3166-1 treats as parts of Saint Helena.
 NOT_ISO = {"AC", "TA"}
 
 
 def characters(node):
-    """The characters of one class of a regular expression."""
+    """Returns the characters in a regular expression's character class."""
     found = set()
     for kind, value in node:
         if kind == sre.LITERAL:
@@ -189,14 +190,14 @@ def char_class(found):
 def literal(code):
     char = chr(code).upper()
     if char in " -":
-        return ""  # optional everywhere, so in no pattern
+        return ""  # separators are optional everywhere, so patterns omit them
     if not (char.isascii() and char.isalnum()):
         raise ValueError(f"literal {char!r}")
     return char
 
 
 def element(text):
-    """Makes `text` one element, so that '?' may follow."""
+    """Parenthesises `text` if needed, so that '?' applies to all of it."""
     single = len(text) == 1 or re.fullmatch(r"\[[^\]]*\]|\([^()]*\)", text)
     return text if single else f"({text})"
 
@@ -232,7 +233,7 @@ def emit(tree):
 
 def pattern(regex):
     text = emit(sre.parse(regex))
-    # A group that is everything needs no parentheses.
+    # Remove parentheses that enclose the whole pattern.
     if text.startswith("(") and text.endswith(")"):
         depth, whole = 0, True
         for at, char in enumerate(text):
@@ -244,7 +245,7 @@ def pattern(regex):
 
 
 def region_names(data, at):
-    """Every name and code that people write for one region; the first is its key."""
+    """Returns all names and codes of one region, starting with its key."""
     names = []
     for field in ("sub_keys", "sub_names", "sub_isoids"):
         values = data.get(field, "").split("~")
@@ -255,22 +256,22 @@ def region_names(data, at):
 
 
 def required(country, require):
-    """Of A line1, C city, P a place (the city, or a region that is it), S region, Z postal code."""
+    """Returns the required fields: A line1, C city, P city or region, S region, Z postal code."""
     flags = "A"
     if country not in CITY_STATES | {"AG", "VG"}:
         flags += "C" if "C" in require else "P"
-    if country in REGION_NEEDED:
+    if country in REGION_REQUIRED:
         flags += "S"
-    if "Z" in require and country not in CODE_LEFT_OUT:
+    if "Z" in require and country not in POSTAL_CODE_OPTIONAL:
         flags += "Z"
     return flags
 
 
 def postal_pattern(country, data):
-    own = OWN.get(country) or (pattern(data["zip"]) if "zip" in data else "")
-    if own.startswith(country) and country not in OWN_LETTERS:
+    own = PATTERN_OVERRIDES.get(country) or (pattern(data["zip"]) if "zip" in data else "")
+    if own.startswith(country) and country not in PREFIX_IS_PART_OF_CODE:
         own = own[len(country):]
-    return own + "|" + ALSO[country] if country in ALSO else own
+    return own + "|" + EXTRA_PATTERNS[country] if country in EXTRA_PATTERNS else own
 
 
 def region_rows(country, data):
@@ -282,7 +283,7 @@ def region_rows(country, data):
         near[one].add(other)
         near[other].add(one)
     for at, key in enumerate(keys):
-        names = "|".join(region_names(data, at) + REGION_ALSO.get((country, key), []))
+        names = "|".join(region_names(data, at) + REGION_ALIASES.get((country, key), []))
         prefixes = wrapped(pattern(zips[at]), "     ")
         yield f'{{"{country}", {quoted(names)}, {prefixes}, "{"|".join(sorted(near[key]))}"}},'
 
@@ -296,7 +297,7 @@ def quoted(text):
 
 
 def wrapped(text, indent):
-    """A string literal in pieces that fit the line."""
+    """Returns a C++ string literal, split into pieces that fit the line width."""
     pieces = [text[at : at + 84] for at in range(0, max(len(text), 1), 84)]
     return ("\n" + indent).join(quoted(piece) for piece in pieces)
 
@@ -311,13 +312,13 @@ def main(folder):
             continue
         data = json.loads(file.read_text())[country]
         postal = postal_pattern(country, data)
-        shown = [code.strip() for code in data.get("zipex", "").split(",") if postal and code]
-        example = EXAMPLES.get(country) or (shown[0] if shown else "")
+        source_examples = [code.strip() for code in data.get("zipex", "").split(",") if postal and code]
+        example = EXAMPLES.get(country) or (source_examples[0] if source_examples else "")
         rules.append(
             f'{{"{country}", "{required(country, data.get("require", default))}", '
-            f'"{CARS.get(country, "")}", {wrapped(postal, "     ")}, "{example}"}},'
+            f'"{VEHICLE_CODES.get(country, "")}", {wrapped(postal, "     ")}, "{example}"}},'
         )
-        examples += [f'{{"{country}", {quoted(code)}}},' for code in shown]
+        examples += [f'{{"{country}", {quoted(code)}}},' for code in source_examples]
         if country in NEIGHBOURS:
             regions += region_rows(country, data)
     territories = [
@@ -325,7 +326,7 @@ def main(folder):
         for country, own in sorted(TERRITORIES.items())
         for code, names in own.items()
     ]
-    head = (f"// Made by tools/make_address_tables.py from {SOURCE}. Do not edit.\n"
+    head = (f"// Generated by tools/make_address_tables.py from {SOURCE}. Do not edit.\n"
             "// clang-format off\n")
     tables = [("AddressRule kRules", rules), ("Region kRegions", regions),
               ("Territory kTerritories", territories)]

@@ -1,46 +1,46 @@
 # shellcheck shell=bash
-# What the build and the platform need from the distribution, and why.
+# Lists and installs the Debian packages that the build and the platform need.
 
-# One line a need: package names in the order of preference (Debian 12, then 13), then the reason.
-package_needs() {
+# Prints one line per dependency: alternative package names (Debian 12, then 13) and its purpose.
+required_packages() {
   cat <<'TABLE'
 cmake                                   configures the build
 ninja-build                             runs the build
-g++                                     compiles it (12 or later)
-ccache                                  makes the second build fast
+g++                                     C++ compiler (12 or later)
+ccache                                  speeds up rebuilds
 protobuf-compiler                       generates the messages of proto/
 libprotobuf-dev                         messages between processes
-protobuf-compiler-grpc                  gRPC's half of the generator
+protobuf-compiler-grpc                  gRPC plugin for protoc
 libgrpc++-dev                           calls between processes
 libabsl-dev                             status values
 libdnnl-dev                             oneDNN, runs the embedding model
 libboost1.81-dev|libboost1.83-dev       HTTP (Beast) and JSON
-zlib1g-dev                              compresses answers
-libcurl4-openssl-dev                    fetches covers that a catalogue names
-libpq-dev                               talks to PostgreSQL
+zlib1g-dev                              compresses HTTP responses
+libcurl4-openssl-dev                    downloads cover images
+libpq-dev                               PostgreSQL client library
 postgresql-15|postgresql-17             the database
-libxxhash-dev                           checksums of the order log
+libxxhash-dev                           checksums of the Raft log
 libutf8proc-dev                         decodes and encodes UTF-8
-libcli11-dev                            command lines
+libcli11-dev                            command-line parsing
 libspdlog-dev                           logs
 prometheus-cpp-dev                      metrics
-libjemalloc-dev                         gives memory back after busy moments
-libssl-dev                              encrypts the card vault
+libjemalloc-dev                         allocator that releases memory after load peaks
+libssl-dev                              cryptography and certificates
 librapidcheck-dev                       property tests
 libgtest-dev                            tests
 libgmock-dev                            matchers in tests
 libbenchmark-dev                        benchmarks
-ca-certificates                         checks the hosts that packages come from
+ca-certificates                         verifies TLS certificates for downloads
 dpkg-dev                                unpacks pgvector's source package
 curl                                    fetches the embedding model
 esbuild                                 bundles the web pages
-node-react                              draws them (no Node comes with it)
-node-react-dom                          puts them into the browser
-python3-brotli                          compresses their fonts
-fonts-inter-variable                    what one does: labels, prices, buttons
-fonts-vollkorn                          what a book is called
-fonts-arapey|fonts-vollkorn             fat letters on covers
-fonts-bebas-neue                        wood letters on covers
+node-react                              UI library of the web pages (does not install Node)
+node-react-dom                          React's DOM renderer
+python3-brotli                          compresses the web fonts
+fonts-inter-variable                    font for labels, prices and buttons
+fonts-vollkorn                          font for book titles
+fonts-arapey|fonts-vollkorn             serif display font for covers
+fonts-bebas-neue                        condensed display font for covers
 TABLE
 }
 
@@ -48,12 +48,13 @@ is_installed() {
   [[ $(dpkg-query -W -f '${db:Status-Status}' "$1" 2>/dev/null) == installed ]]
 }
 
-# Of the names, those that the distribution can install, a line each. Asked at once: apt takes half a second.
+# Prints those of the given packages that apt can install, one per line. Uses a single call, because
+# each takes half a second.
 with_candidate() {
   apt-cache policy "$@" 2>/dev/null | sed -n -e '/^[^ ]/h' -e '/^  Candidate: [^(]/{g; s/:$//p}'
 }
 
-# Fills MISSING with lines "name|name  reason" of the needs that no installed package meets.
+# Fills MISSING with a line "name|name purpose" for each dependency that is not installed.
 find_missing() {
   local installed names reason name
   installed=$(dpkg-query -W -f '${db:Status-Status} ${Package}\n' | sed -n 's/^installed //p')
@@ -63,25 +64,25 @@ find_missing() {
       grep -qxF -- "$name" <<<"$installed" && continue 2
     done
     MISSING+=("$names $reason")
-  done < <(package_needs)
+  done < <(required_packages)
 }
 
-provide_packages() {
+ensure_packages() {
   command -v dpkg-query apt-get >/dev/null ||
-    die "this is not a Debian; install what tools/packages.sh lists, then build with 'cmake --preset release'"
+    die "this is not a Debian system; install the packages listed in tools/packages.sh, then build with 'cmake --preset release'"
   find_missing
   ((${#MISSING[@]} == 0)) && return
-  [[ $INSTALL == yes ]] || refuse_to_install
-  ((EUID == 0)) || command -v sudo >/dev/null || refuse_to_install
-  say "${#MISSING[@]} packages of the distribution are missing; installing:"
+  [[ $INSTALL == yes ]] || die_with_missing_packages
+  ((EUID == 0)) || command -v sudo >/dev/null || die_with_missing_packages
+  log "${#MISSING[@]} system packages are missing; installing:"
   print_missing
   install_missing
 }
 
 print_missing() { printf '%s\n' "${MISSING[@]}" | sed -E 's/^([^ |]*)[^ ]* (.*)/\1 \2/' | awk '{n=$1; $1=""; printf "  %-28s%s\n", n, $0}' >&2; }
 
-refuse_to_install() {
-  say "these packages of the distribution are missing:"
+die_with_missing_packages() {
+  log "these system packages are missing:"
   print_missing
   local names
   names=$(printf '%s\n' "${MISSING[@]}" | sed -E 's/[ |].*//' | tr '\n' ' ')
@@ -95,13 +96,13 @@ install_missing() {
   candidates=$(with_candidate "${names[@]}")
   names=()
   for line in "${MISSING[@]}"; do
-    name=$(first_candidate "${line%% *}" "$candidates") || die "the distribution has no package ${line%% *}; Debian 12 and 13 have one"
+    name=$(first_candidate "${line%% *}" "$candidates") || die "package ${line%% *} is not available; Debian 12 and 13 provide it"
     names+=("$name")
   done
   without_default_cluster install_packages "${names[@]}"
 }
 
-# first_candidate "a|b" CANDIDATES: the first name that the distribution can install.
+# first_candidate "a|b" CANDIDATES: prints the first of the names that is in CANDIDATES.
 first_candidate() {
   local name
   for name in ${1//|/ }; do
@@ -118,19 +119,32 @@ install_packages() {
     as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends "$@"
 }
 
-# unpack_package NAME FOLDER: for one part of a package that would bring much which nobody here uses.
+# need_tools PACKAGE...: installs any of the packages that are missing.
+need_tools() {
+  local package missing=()
+  for package in "$@"; do
+    is_installed "$package" || missing+=("$package")
+  done
+  ((${#missing[@]})) || return 0
+  [[ $INSTALL == yes ]] || die "packages are missing; install them as root: apt-get install ${missing[*]}"
+  log "installing ${missing[*]}"
+  quietly "$ROOT/build/apt-update.log" "apt-get update" as_root apt-get update
+  install_packages "${missing[@]}"
+}
+
+# unpack_package NAME FOLDER: extracts a package without installing it or its dependencies.
 unpack_package() {
   (cd -- "$2" && rm -f -- "$1"_*.deb && apt-get download -o "APT::Sandbox::User=$(id -un)" "$1" && dpkg-deb -x "$1"_*.deb .)
 }
 
-# Installing PostgreSQL would create and start a cluster of its own on port 5432, which we neither
-# need nor may leave behind: Debian's switch against that is set while COMMAND runs.
+# without_default_cluster COMMAND...: runs COMMAND with Debian's create_main_cluster setting off.
+# Otherwise, installing PostgreSQL would create and start an unused cluster on port 5432.
 without_default_cluster() {
-  local switch=/etc/postgresql-common/createcluster.d/bookstore.conf
-  as_root mkdir -p "${switch%/*}"
-  as_root sh -c "echo 'create_main_cluster = false' >$switch"
+  local config=/etc/postgresql-common/createcluster.d/bookstore.conf
+  as_root mkdir -p "${config%/*}"
+  as_root sh -c "echo 'create_main_cluster = false' >$config"
   local status=0
   ("$@") || status=$?
-  as_root rm -f "$switch"
+  as_root rm -f "$config"
   ((status == 0)) || exit "$status"
 }

@@ -1,35 +1,36 @@
 # shellcheck shell=bash
-# pgvector for the private PostgreSQL: the distribution's package where it is new enough, else
-# built from the newest source package of the distribution's later releases.
+# Installs pgvector for the embedded PostgreSQL. Uses the distribution's package if it is new
+# enough, and otherwise builds the newest source package from a later Debian release.
 
-readonly PGVECTOR_WANTED=0.8.6
+readonly PGVECTOR_MIN_VERSION=0.8.6
 readonly PINNED_PGVECTOR=0.8.6-1
 readonly LATER_RELEASES='trixie trixie-backports forky sid'
 
-# What an older version lacks.
+# Prints the fixes that older versions lack, with the version that introduced each.
 pgvector_fixes() {
   cat <<'TABLE'
 0.8.0  iterative scans: a filtered search may return too few books
 0.8.2  a buffer overflow in parallel HNSW builds
-0.8.3  HNSW indexes that a vacuum can corrupt
-0.8.4  HNSW graphs that lose entries inserted during a vacuum
-0.8.6  errors of IVFFlat indexes
+0.8.3  corruption of HNSW indexes by a vacuum
+0.8.4  loss of HNSW entries inserted during a vacuum
+0.8.6  bugs in IVFFlat indexes
 TABLE
 }
 
 newer_or_equal() { dpkg --compare-versions "$1" ge "$2"; }
 
-POSTGRES_VERSION='' # the major version that pgvector is provided for
+POSTGRES_VERSION=''  # the major version to install pgvector for
 
-# choose_postgres_version STATE: the one that made this folder's database; where there is none,
-# the newest. So the cli chooses the server, too.
+# choose_postgres_version STATE: selects the version that created this folder's database, or else
+# the newest installed one. Mirrors choose_postgres() in src/tools/platform.
 choose_postgres_version() {
   local server
   POSTGRES_VERSION=''
   [[ -z $1 ]] || POSTGRES_VERSION=$(cat -- "$1/postgres/data/PG_VERSION" 2>/dev/null || true)
-  [[ -x /usr/lib/postgresql/$POSTGRES_VERSION/bin/postgres ]] && return # else the cli says what is missing
+  # otherwise the CLI reports the missing version
+  [[ -x /usr/lib/postgresql/$POSTGRES_VERSION/bin/postgres ]] && return
   server=$(printf '%s\n' /usr/lib/postgresql/*/bin/postgres | sort -V | tail -n 1)
-  [[ -x $server ]] || die "there is no PostgreSQL server under /usr/lib/postgresql"
+  [[ -x $server ]] || die "no PostgreSQL server found under /usr/lib/postgresql"
   POSTGRES_VERSION=$(basename -- "${server%/bin/postgres}")
 }
 
@@ -38,54 +39,56 @@ installed_pgvector() {
     "/usr/share/postgresql/$POSTGRES_VERSION/extension/vector.control" 2>/dev/null || true
 }
 
-# provide_pgvector [STATE]: for the server of this state folder's database.
-provide_pgvector() {
-  local have
+# ensure_pgvector [STATE]: installs pgvector for the server version of this state folder.
+ensure_pgvector() {
+  local installed
   choose_postgres_version "${1:-}"
-  have=$(installed_pgvector)
-  [[ -n $have ]] && acceptable_without_looking "$have" && return
+  installed=$(installed_pgvector)
+  [[ -n $installed ]] && is_acceptable_pgvector "$installed" && return
   [[ $INSTALL == yes ]] ||
-    die "pgvector ${have:-(none)} is installed and $PGVECTOR_WANTED or later is needed; without --no-install it is provided from the distribution"
-  install_newest_pgvector "$have"
-  have=$(installed_pgvector)
-  newer_or_equal "${have:-0}" "$PGVECTOR_WANTED" || judge_old_pgvector "${have:-none}"
+    die "pgvector ${installed:-(none)} is installed and $PGVECTOR_MIN_VERSION or later is required; run without --no-install to install it"
+  install_newest_pgvector "$installed"
+  installed=$(installed_pgvector)
+  newer_or_equal "${installed:-0}" "$PGVECTOR_MIN_VERSION" || check_old_pgvector "${installed:-none}"
 }
 
-# Once the user has accepted an old version, a later start does not look for a newer one again.
-acceptable_without_looking() {
-  newer_or_equal "$1" "$PGVECTOR_WANTED" && return
+# Succeeds if version $1 is new enough or was accepted with --accept-pgvector, so that no newer one
+# needs to be searched for.
+is_acceptable_pgvector() {
+  newer_or_equal "$1" "$PGVECTOR_MIN_VERSION" && return
   [[ -n $ACCEPT_PGVECTOR ]] && newer_or_equal "$1" "$ACCEPT_PGVECTOR"
 }
 
-judge_old_pgvector() {
-  local have=$1
-  say "the newest pgvector to be had is $have; $PGVECTOR_WANTED or later is needed. What $have lacks:"
-  local version what
-  while read -r version what; do
-    if [[ $have != none ]] && newer_or_equal "$have" "$version"; then continue; fi
-    say "  fixed in $version: $what"
+# Lists the fixes that version $1 lacks, and exits unless --accept-pgvector allows it.
+check_old_pgvector() {
+  local installed=$1
+  log "the newest available pgvector is $installed; $PGVECTOR_MIN_VERSION or later is required. Missing fixes:"
+  local version fix
+  while read -r version fix; do
+    if [[ $installed != none ]] && newer_or_equal "$installed" "$version"; then continue; fi
+    log "  fixed in $version: $fix"
   done < <(pgvector_fixes)
-  if [[ -n $ACCEPT_PGVECTOR ]] && newer_or_equal "$have" "$ACCEPT_PGVECTOR"; then
-    say "going on with $have because of --accept-pgvector $ACCEPT_PGVECTOR"
+  if [[ -n $ACCEPT_PGVECTOR ]] && newer_or_equal "$installed" "$ACCEPT_PGVECTOR"; then
+    log "continuing with $installed because of --accept-pgvector $ACCEPT_PGVECTOR"
     return
   fi
-  [[ $have == none ]] && die "pgvector could not be provided; the output is in $ROOT/build/pgvector"
-  die "to go on with it all the same: --accept-pgvector $have"
+  [[ $installed == none ]] && die "pgvector could not be installed; the logs are in $ROOT/build/pgvector"
+  die "to continue anyway, pass --accept-pgvector $installed"
 }
 
-# $1: the version that is installed now, or empty.
+# $1 is the installed version, or empty.
 install_newest_pgvector() {
   local package=postgresql-$POSTGRES_VERSION-pgvector candidate
   candidate=$(apt-cache policy "$package" 2>/dev/null | sed -n 's/^  Candidate: //p')
-  if [[ -n $candidate && $candidate != '(none)' ]] && newer_or_equal "$candidate" "$PGVECTOR_WANTED"; then
-    say "installing $package $candidate"
+  if [[ -n $candidate && $candidate != '(none)' ]] && newer_or_equal "$candidate" "$PGVECTOR_MIN_VERSION"; then
+    log "installing $package $candidate"
     install_packages "$package"
   else
     build_pgvector "$1"
   fi
 }
 
-# The distribution's own archive as this machine's apt is configured to reach it.
+# Prints the URL of the Debian mirror that apt is configured to use.
 distribution_mirror() {
   # shellcheck disable=SC2016  # apt expands these
   apt-get indextargets --format '$(REPO_URI) $(ORIGIN) $(LABEL)' 'Created-By: Packages' |
@@ -100,8 +103,8 @@ distribution_keyring() {
   die "the distribution's keyring /usr/share/keyrings/debian-archive-keyring.gpg is missing (package debian-archive-keyring)"
 }
 
-# An apt of its own, so that later releases never reach the machine's package lists. apt checks
-# the archive's signature and with it every file that is downloaded.
+# Runs an apt command with separate state, so that later releases never enter the system's package
+# lists. apt verifies the archive signature, and through it every downloaded file.
 private_apt() {
   local command=$1
   shift
@@ -114,26 +117,26 @@ private_apt() {
 prepare_private_apt() {
   local mirror
   mirror=$(distribution_mirror)
-  [[ -n $mirror ]] || die "apt names no Debian archive here, so pgvector's source cannot be fetched"
+  [[ -n $mirror ]] || die "apt has no Debian archive configured, so pgvector's source cannot be fetched"
   APT_DIR=$ROOT/build/pgvector/apt
   mkdir -p -- "$APT_DIR/state/lists/partial" "$APT_DIR/cache/archives/partial"
   : >"$APT_DIR/status"
   printf 'Types: deb-src\nURIs: %s\nSuites: %s\nComponents: main\nSigned-By: %s\n' \
     "$mirror" "$LATER_RELEASES" "$(distribution_keyring)" >"$APT_DIR/later.sources"
-  # A release that cannot be read (a mirror that lags may carry an expired one) is one source less,
-  # not the end: what is left is judged below.
+  # An unreadable release, such as an expired one on a lagging mirror, is not fatal: the remaining
+  # sources are still searched.
   private_apt apt-get update >"$ROOT/build/pgvector/apt-update.log" 2>&1 </dev/null ||
-    say "not every later release can be read; the reasons are in $ROOT/build/pgvector/apt-update.log"
+    log "some later releases could not be read; see $ROOT/build/pgvector/apt-update.log"
 }
 
-# Builds the best source package that can be had: a later release's that is new enough, else the
-# pinned one, else the newest older one, which the caller then judges. $1: what is installed now.
+# Builds the best available source package: a new enough one from a later release, else the pinned
+# one, else the newest older one, which the caller then checks. $1 is the installed version.
 build_pgvector() {
-  say "the distribution's pgvector is older than $PGVECTOR_WANTED: looking at its later releases"
+  log "the distribution's pgvector is older than $PGVECTOR_MIN_VERSION; searching later releases"
   prepare_private_apt
-  build_listed_pgvector "$PGVECTOR_WANTED" && return
+  build_listed_pgvector "$PGVECTOR_MIN_VERSION" && return
   download_pinned_pgvector && compile_pgvector "$PINNED_PGVECTOR" && return
-  build_listed_pgvector "${1:-0}" || say "no source package of pgvector can be had"
+  build_listed_pgvector "${1:-0}" || log "no pgvector source package is available"
 }
 
 # Builds the newest listed version that is at least $1 and can be downloaded.
@@ -145,29 +148,29 @@ build_listed_pgvector() {
       compile_pgvector "$version"
       return
     fi
-    say "pgvector $version is listed but cannot be downloaded: $(grep -m 1 '^E: ' "$ROOT/build/pgvector/download.log" | sed 's|[a-z]*://[^ ]*/||')"
-  done < <(later_pgvectors)
+    log "pgvector $version is listed but cannot be downloaded: $(grep -m 1 '^E: ' "$ROOT/build/pgvector/download.log" | sed 's|[a-z]*://[^ ]*/||')"
+  done < <(list_source_versions)
   return 1
 }
 
-later_pgvectors() {
+list_source_versions() {
   private_apt apt-cache madison pgvector | awk -F ' *[|] *' '{print $2}' | sort -Vru
 }
 
-# Mirrors lag: one may list a version whose files it does not have yet, beside the one before it.
-# So one release is pinned by hash (tools/pgvector.sha256), taken after its uploader's signature
-# was checked with dscverify; apt fetches these bytes and no others.
+# A lagging mirror may list a version whose files it does not have yet, while it still has the
+# previous one. That release is therefore pinned by hash in tools/pgvector.sha256; the hashes were
+# recorded after verifying the uploader's signature with dscverify.
 download_pinned_pgvector() {
   local source=$ROOT/build/pgvector/source mirror hash file
   mirror=$(distribution_mirror)
-  say "falling back on pgvector $PINNED_PGVECTOR, which is pinned by hash"
+  log "falling back to pgvector $PINNED_PGVECTOR, which is pinned by hash"
   rm -rf -- "$source"
   mkdir -p -- "$source"
   while read -r hash file; do
     /usr/lib/apt/apt-helper -o "APT::Sandbox::User=$(id -un)" download-file \
       "${mirror%/}/pool/main/p/pgvector/$file" "$source/$file" "SHA256:$hash" \
       >"$ROOT/build/pgvector/download.log" 2>&1 </dev/null ||
-      { say "$file cannot be had, or has other bytes than its pinned hash"; return 1; }
+      { log "$file cannot be downloaded or does not match its pinned hash"; return 1; }
   done <"$ROOT/tools/pgvector.sha256"
 }
 
@@ -178,8 +181,8 @@ download_pgvector() {
     >"$ROOT/build/pgvector/download.log" 2>&1 </dev/null
 }
 
-# Only the server's headers are needed; the package that has them also wants half a gigabyte of LLVM
-# for what pgvector is built without. So it is unpacked here instead of installed.
+# Prints the folder of the server headers. Their package depends on 500 MB of LLVM, which this build
+# of pgvector does not use, so it is unpacked instead of installed.
 server_headers() {
   local package=postgresql-server-dev-$POSTGRES_VERSION unpacked=$ROOT/build/pgvector/server-dev
   local headers=usr/include/postgresql/$POSTGRES_VERSION/server
@@ -195,11 +198,11 @@ server_headers() {
 compile_pgvector() {
   local headers
   headers=$(server_headers) || exit 1
-  say "building pgvector $1 from its source package"
+  log "building pgvector $1 from its source package"
   local source=$ROOT/build/pgvector/source
   quietly "$ROOT/build/pgvector/unpack.log" "unpacking pgvector" \
     dpkg-source -x "$source"/pgvector_*.dsc "$source/tree"
-  # OPTFLAGS: no -march=native, the library must run where the folder is copied to.
+  # An empty OPTFLAGS disables -march=native, so that the library also runs on other CPUs.
   local make=(make -s -C "$source/tree" "PG_CONFIG=/usr/lib/postgresql/$POSTGRES_VERSION/bin/pg_config"
     "CPPFLAGS=-I$headers" OPTFLAGS= with_llvm=no)
   quietly "$ROOT/build/pgvector/build.log" "building pgvector" "${make[@]}" "-j$(nproc)"

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""Line coverage of src/lib/raft from gcov's counters, and which lines nobody ran.
+"""Reports the line coverage of src/lib/raft from gcov's counters and lists the uncovered lines.
 
-usage: raft_coverage.py SOURCE_ROOT BUILD_FOLDER
-Fails below 95 %, and for a line that did not run and that tests/coverage/raft.txt does not explain.
+usage: raft_coverage.py SOURCE_ROOT BUILD_FOLDER TEST_PROGRAM...
+Fails below 95 %, or if an uncovered line is not explained in tests/coverage/raft.txt.
 """
 import collections
 import json
@@ -10,12 +10,12 @@ import pathlib
 import subprocess
 import sys
 
-LEAST_PERCENT = 95.0
+MIN_PERCENT = 95.0
 
 
 def read_counters(root, build):
-    """file -> line -> how often it ran. Over all objects: the linker keeps one copy of an inline function,
-    and that may be a test's."""
+    """Returns {file: {line: execution count}}. Reads all objects, because the linker keeps one copy
+    of an inline function, which may be a test's."""
     counts = collections.defaultdict(dict)
     counters = sorted(build.rglob("*.gcda"))
     if not counters:
@@ -37,7 +37,7 @@ def read_counters(root, build):
 
 
 def read_explained(path):
-    """(file, text of the line) -> why no test runs it."""
+    """Returns {(file, line text): reason why no test covers it}."""
     explained = {}
     for line in path.read_text().splitlines():
         if line and not line.startswith("#"):
@@ -48,11 +48,15 @@ def read_explained(path):
 
 def main():
     root, build = (pathlib.Path(argument).resolve() for argument in sys.argv[1:3])
+    for stale in build.rglob("*.gcda"):  # Counters accumulate across runs.
+        stale.unlink()
+    for program in sys.argv[3:]:
+        subprocess.run([program, "--gtest_brief=1"], check=True)
     counts = read_counters(root, build)
     explained = read_explained(root / "tests" / "coverage" / "raft.txt")
     covered = lines = unexplained = 0
     missed = []
-    print(f"{'src/lib/raft':<24}{'lines':>7}{'ran':>9}")
+    print(f"{'src/lib/raft':<24}{'lines':>7}{'covered':>9}")
     for file in sorted(counts):
         ran = sum(count > 0 for count in counts[file].values())
         covered, lines = covered + ran, lines + len(counts[file])
@@ -64,8 +68,8 @@ def main():
             unexplained += reason is None
             missed.append(f"  {file.name}:{number}: {text}\n      {reason or 'NOT EXPLAINED'}")
     percent = 100 * covered / lines
-    print(f"{'all':<24}{lines:>7}{percent:>7.1f} %\nlines that did not run:", *missed, sep="\n")
-    sys.exit(percent < LEAST_PERCENT or unexplained > 0)
+    print(f"{'all':<24}{lines:>7}{percent:>7.1f} %\nuncovered lines:", *missed, sep="\n")
+    sys.exit(percent < MIN_PERCENT or unexplained > 0)
 
 
 if __name__ == "__main__":

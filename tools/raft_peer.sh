@@ -1,19 +1,19 @@
 # shellcheck shell=bash
-# What our Raft is measured against, built in .cache from the Go modules that the folders below name:
-# etcd/raft (bench/etcd_raft) for `bench raft --peer`, etcd itself (bench/etcd) for `bench cluster`.
+# Builds the Raft benchmark baselines from Go modules into .cache: etcd/raft (bench/etcd_raft) for
+# `bench raft --peer`, and etcd (bench/etcd) for `bench cluster`.
 
-# The results: what the benches are told of them.
-# shellcheck disable=SC2034  # the script hands them over
+# Outputs: extra arguments for the benchmarks.
+# shellcheck disable=SC2034  # used by ./bookstore
 RAFT_PEER_OPTIONS=() ETCD_OPTIONS=()
 
 find_go() {
   command -v go || command -v /usr/local/go/bin/go
 }
 
-provide_raft_peer() {
+ensure_raft_peer() {
   local go program=$ROOT/.cache/raft-peer/etcd_raft
   go=$(find_go) ||
-    die "--peer needs Go 1.21 or later (https://go.dev/dl); it fetches the version that etcd/raft wants by itself"
+    die "--peer needs Go 1.21 or later (https://go.dev/dl); Go then downloads the toolchain that etcd/raft requires"
   mkdir -p -- "${program%/*}"
   quietly "$ROOT/.cache/raft-peer/build.log" "building etcd/raft's benchmark" \
     "$go" -C "$ROOT/bench/etcd_raft" build -o "$program" .
@@ -21,20 +21,20 @@ provide_raft_peer() {
   RAFT_PEER_OPTIONS=(--peer-program "$program")
 }
 
-# Whoever lacks it measures ours alone.
-provide_etcd() {
+# Builds etcd unless --etcd is given. If that is not possible, the benchmark runs without it.
+ensure_etcd() {
   local go program=$ROOT/.cache/etcd/etcd log=$ROOT/.cache/etcd/build.log
   [[ " $* " != *' --etcd'[\ =]* ]] || return 0
   if ! go=$(find_go); then
-    say "etcd is built with Go 1.21 or later (https://go.dev/dl), which is not here: ours is measured alone"
+    log "building etcd needs Go 1.21 or later (https://go.dev/dl); running without etcd"
     return 0
   fi
   mkdir -p -- "${program%/*}"
-  [[ -x $program ]] || say "building etcd: some minutes, once"
+  [[ -x $program ]] || log "building etcd (a few minutes, first run only)"
   if "$go" -C "$ROOT/bench/etcd" build -o "$program" . >"$log" 2>&1 </dev/null; then
     # shellcheck disable=SC2034
     ETCD_OPTIONS=(--etcd "$program")
   else
-    say "etcd cannot be built ($log says why): ours is measured alone"
+    log "building etcd failed (see $log); running without etcd"
   fi
 }

@@ -1,14 +1,14 @@
 #!/usr/bin/env python3
-"""The reference that `./bookstore check tokenizer` compares with: texts in, token ids out.
+"""Converts texts to token ids with the reference tokenizer, for `./bookstore check tokenizer`.
 
 usage: reference_tokenizer.py MODEL_FOLDER        (stdin and stdout carry frames, see below)
-       reference_tokenizer.py MODEL_FOLDER --cases  (JSON lines with a "text" get their "ids")
+       reference_tokenizer.py MODEL_FOLDER --cases  (adds "ids" to JSON lines that have a "text")
 needs: tools/reference_tokenizer.requirements.txt
 
-A request is little-endian: u32 flags, u32 ids a text is cut to, u32 number of texts, then each text
-as u32 length and UTF-8. The answer is, for each text, u32 number of ids and the ids as i32. Flags:
-  1  special tokens in a text are text, not ids
-  2  the normaliser has the switches below instead of the model's own
+A request is little-endian: u32 flags, u32 maximum ids per text, u32 number of texts, then each text
+as u32 length and UTF-8. The response has, per text, a u32 id count and the ids as i32. Flags:
+  1  treat special tokens in a text as plain text
+  2  configure the normaliser from the flags below instead of from the model
   4, 8, 16  lower case, strip accents, space Chinese characters
 """
 import array
@@ -45,7 +45,7 @@ def load(folder):
 
 
 class Reference:
-    """One tokenizer for each set of flags that was asked for."""
+    """Caches one tokenizer per combination of flags."""
 
     def __init__(self, folder):
         self.folder = folder
@@ -69,7 +69,7 @@ class Reference:
 def read(count):
     data = sys.stdin.buffer.read(count)
     if len(data) < count:
-        sys.exit(0 if not data else "the request ends in its middle")
+        sys.exit(0 if not data else "truncated request")
     return data
 
 

@@ -1,4 +1,4 @@
-# `./bookstore bench raft`: the consensus core in memory, the log on the disk.
+# `./bookstore bench raft`: benchmarks of the Raft core in memory and of the WAL on disk.
 add_executable(raft_bench main.cc core_bench.cc group.cc heap.cc lone_member.cc log_bench.cc peer.cc
   report.cc scratch_disk.cc)
 target_include_directories(raft_bench PRIVATE "${CMAKE_SOURCE_DIR}")

@@ -1,3 +1,4 @@
-# Clean-up at the checkers under loss, repetition and death: `./bookstore test --suite clean-up`.
-add_executable(clean_up_storm lossy_proxy.cc storm_checker.cc storm_main.cc)
-target_link_libraries(clean_up_storm PRIVATE checkout checkout_fakes postgres_test_database)
+# Stress test of checker clean-up under message loss, duplication and crashes: `./bookstore test
+# --suite clean-up`.
+add_executable(clean_up_stress lossy_proxy.cc storm_checker.cc storm_main.cc)
+target_link_libraries(clean_up_stress PRIVATE checkout checkout_fakes postgres_test_database)

@@ -1,5 +1,5 @@
-# kill -9 of a process directly before and after every durable write of an order. The suite needs a
-# build with BOOKSTORE_CRASH_POINTS; what it would do is tested in every build.
+# Crashes a process immediately before and after every durable write of an order. The suite needs a
+# build with BOOKSTORE_CRASH_POINTS; its list of cases is tested in every build.
 add_library(crash_point_cases STATIC cases.cc result_table.cc)
 target_include_directories(crash_point_cases PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
 target_link_libraries(crash_point_cases PUBLIC base)
@@ -7,7 +7,7 @@ target_link_libraries(crash_point_cases PUBLIC base)
 bookstore_test(NAME crash_point_table_test LABELS fast pure DEPS crash_point_cases
   SRCS table_test.cc)
 if(BOOKSTORE_CRASH_POINTS)
-  bookstore_test(NAME crash_points_test LABELS crash-points database TIMEOUT 1800
+  bookstore_test(NAME crash_points_test LABELS crash-points database SERIAL TIMEOUT 1800
     DEPS crash_point_cases integration_harness
     SRCS crash_points_test.cc crash_platform.cc operator.cc patient_client.cc)
 endif()

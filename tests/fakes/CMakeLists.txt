@@ -1,5 +1,6 @@
-# What tests need and no product has: one folder for each of src/ that is stood in for. Headers need no
-# library. Tests beside their sources link these too: link names are looked up when all is declared.
+# Fakes and test support code, with one folder per module of src/. Header-only fakes need no
+# library. Tests under src/ can link these targets too, because CMake resolves link names after all
+# targets are declared.
 function(bookstore_fakes name)
   cmake_parse_arguments(FAKES "" "" "SRCS;DEPS" ${ARGN})
   add_library(${name} STATIC ${FAKES_SRCS})
@@ -12,10 +13,10 @@ bookstore_use_externals(postgres_test_database postgres pq)
 target_include_directories(postgres_test_database PRIVATE ${PQ_INCLUDE})
 target_compile_definitions(postgres_test_database PRIVATE BOOKSTORE_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
 
-# Two real servers, one of which is the other's standby.
+# Two real PostgreSQL servers: a primary and its standby.
 bookstore_fakes(postgres_two_servers SRCS postgres/two_servers.cc DEPS platform postgres)
 
-# The participants' production logic over maps instead of rows.
+# The participants' production logic, backed by in-memory maps instead of PostgreSQL.
 bookstore_fakes(participants_in_memory
   SRCS inventory/in_memory_inventory.cc payment/in_memory_payments.cc payment/in_memory_provider.cc
   DEPS inventory_core payment_core)
@@ -26,7 +27,7 @@ bookstore_fakes(embedding_tiny_model SRCS embedding/tiny_model.cc DEPS base)
 bookstore_fakes(suggestions_fakes SRCS suggestions/test_catalogue.cc suggestions/test_orders.cc
   DEPS postgres_test_database suggestions)
 
-# Services that answer what a test tells them, and what callers rely on with the service and its fake.
+# Scriptable fake services, and contract tests that run against both a real service and its fake.
 bookstore_fakes(checkout_fakes SRCS checkout/fake_services.cc
   DEPS causality contracts executor_client payment_core rpc telemetry)
 bookstore_fakes(payment_contract SRCS payment/tokenise_contract.cc

@@ -1,5 +1,5 @@
-# Tests that start the real processes of build/<preset>/bin. They skip where those are not built
-# or no test database is given.
+# Integration tests that start the real binaries in build/<preset>/bin. They are skipped if the
+# binaries are not built or no test database is configured.
 add_library(integration_harness STATIC contract.cc test_platform.cc)
 target_include_directories(integration_harness PUBLIC
   "${CMAKE_CURRENT_SOURCE_DIR}")
@@ -7,19 +7,19 @@ target_link_libraries(integration_harness PUBLIC chaos cli http json postgres_te
   GTest::gtest)
 target_compile_definitions(integration_harness PRIVATE
   BOOKSTORE_BINARIES="${CMAKE_BINARY_DIR}/bin" BOOKSTORE_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
-bookstore_quick_to_build(integration_harness)
+bookstore_optimize_for_build_time(integration_harness)
 
 bookstore_test(NAME integration_contract_test LABELS fast DEPS integration_harness
   SRCS contract_test.cc)
-bookstore_test(NAME integration_answers_test LABELS fast database integration TIMEOUT 300
+bookstore_test(NAME integration_responses_test LABELS fast database integration TIMEOUT 300
   DEPS integration_harness SRCS answers_test.cc)
 bookstore_test(NAME integration_orders_test LABELS fast database integration TIMEOUT 300
   DEPS integration_harness SRCS orders_test.cc)
 bookstore_test(NAME integration_kill_test LABELS fast database integration TIMEOUT 300
   DEPS integration_harness SRCS kill_test.cc)
 
-# Crowds: `./bookstore test --suite races`.
-bookstore_test(NAME integration_races_test LABELS races TIMEOUT 400
+# High-concurrency tests. Run with `./bookstore test --suite races`.
+bookstore_test(NAME integration_races_test LABELS races SERIAL TIMEOUT 400
   DEPS integration_harness SRCS races_test.cc)
 
 bookstore_test(NAME integration_review_test LABELS fast database integration TIMEOUT 300

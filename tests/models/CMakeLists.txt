@@ -1,18 +1,18 @@
-# The commit protocol, explored state by state over the production cores (docs/adr/0011).
+# Explicit-state model of the commit protocol, built on the production cores (docs/adr/0011).
 add_library(checkout_model STATIC
   canonical.cc checkout_model.cc executor.cc participants.cc provider_talk.cc replicated_log.cc
   scopes.cc shop.cc shop_submission.cc submissions.cc)
-# The parts of the model call their moves by the same names.
+# No unity build: the sources define file-local helpers with the same names.
 set_target_properties(checkout_model PROPERTIES UNITY_BUILD OFF)
 target_include_directories(checkout_model PUBLIC "${CMAKE_SOURCE_DIR}")
 target_link_libraries(checkout_model PUBLIC executor_client_core inventory_core
   order_executor_core orders_core payment)
 
-# Suites `models` and `mutants` run this one.
+# Run by the suites `models` and `mutants`.
 add_executable(checkout_models models_main.cc)
 target_link_libraries(checkout_models PRIVATE checkout_model)
 
-# Clean-up at the checkers, in the same suites.
+# Model of the cleanup protocol at the checkers; run by the same suites.
 add_executable(clean_up_models clean_up_main.cc clean_up_model.cc)
 target_include_directories(clean_up_models PRIVATE "${CMAKE_SOURCE_DIR}")
 target_link_libraries(clean_up_models PRIVATE checkout_core)

@@ -1,4 +1,4 @@
-# The group in a world of its own: production core and log on a fake clock, network and disk.
+# Deterministic simulator: the production Raft core and log on a simulated clock, network and disk.
 set(sim_sources durable_model.cc environment.cc faults.cc invariant_checker.cc lives.cc machines.cc recovery.cc
     runner.cc shop.cc shop_calls.cc shop_invariants.cc shop_people.cc simulation.cc trace.cc turns.cc)
 add_library(raft_sim STATIC ${sim_sources})

@@ -1,11 +1,12 @@
-# The order executor once more, as a later version would be: its sources over a copy of format.h whose
-# format is one higher. The product's binaries know nothing of it; rolling_upgrade.py runs both.
+# Builds a simulated next version of the order executor: the same sources with a copy of
+# format_version.h whose format is one higher. The product binaries are unaffected.
+# rolling_upgrade.py runs both versions.
 set(original "${CMAKE_SOURCE_DIR}/src/services/order_executor/state_machine/format_version.h")
 set(ahead "${CMAKE_CURRENT_BINARY_DIR}/ahead")
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${original}")
 file(READ "${original}" text)
 if(NOT text MATCHES "uint32_t kFormat = ([0-9]+);")
-  message(FATAL_ERROR "tests/upgrade: format.h does not say `uint32_t kFormat = N;`")
+  message(FATAL_ERROR "tests/upgrade: format_version.h does not contain `uint32_t kFormat = N;`")
 endif()
 math(EXPR next "${CMAKE_MATCH_1} + 1")
 string(REPLACE "uint32_t kFormat = ${CMAKE_MATCH_1};" "uint32_t kFormat = ${next};" text "${text}")
@@ -24,4 +25,5 @@ target_link_libraries(order_executor_ahead PRIVATE causality contracts forced_br
 if(BOOKSTORE_UNITY)
   set_target_properties(order_executor_ahead PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 24)
 endif()
-set_target_properties(order_executor_ahead PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_CURRENT_BINARY_DIR}")
+set_target_properties(order_executor_ahead PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_CURRENT_BINARY_DIR}"
+                      EXPORT_COMPILE_COMMANDS OFF)

@@ -1,5 +1,5 @@
-# What is a book, what is asked of the catalogue and how answers are ranked (pure); books, prices and
-# the search by words in PostgreSQL.
+# catalogue_core (no I/O): book model, CSV and request parsing, query planning, rank fusion.
+# catalogue (PostgreSQL): book store, import, keyword search, facet counts.
 bookstore_library(NAME catalogue_core LAYER 1
   HDRS book.h import/book_fields.h import/book_csv.h search/browse_request.h import/csv.h search/filters.h search/rank_fusion.h isbn.h import/book_merge.h language.h search/number_words.h price.h import/printable.h search/search_cursor.h search/spelling.h import/text_encoding.h search/text_match.h
   SRCS import/book_fields.cc import/book_csv.cc search/browse_request.cc import/csv.cc search/rank_fusion.cc isbn.cc import/book_merge.cc language.cc search/number_words.cc price.cc import/printable.cc search/search_cursor.cc search/spelling.cc import/text_encoding.cc search/text_match.cc

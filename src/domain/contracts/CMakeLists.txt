@@ -1,5 +1,5 @@
-# The generated protobuf code, and the typed names of the methods. Generated files stay in the
-# build folder. gRPC's own stubs are not generated: docs/adr/0002 says why.
+# Generates the protobuf messages into the build folder. gRPC stubs are not generated; see
+# docs/adr/0002.
 set(protos
   bookstore/clean_up/v1/clean_up
   bookstore/common/v1/common
@@ -24,13 +24,16 @@ foreach(proto IN LISTS protos)
   list(APPEND generated "${out}.pb.cc")
 endforeach()
 
+add_custom_target(generated_headers DEPENDS ${generated})  # for clangd and clang-tidy
+
 bookstore_library(NAME contracts LAYER 1
   HDRS callers.h method.h methods.h
   SRCS callers.cc ${generated}
   DEPS base
   EXTERNAL protobuf)
 target_compile_options(contracts PRIVATE -w)
-set_target_properties(contracts PROPERTIES UNITY_BUILD OFF)  # protoc gives each file the same names
+# protoc reuses internal names in each file.
+set_target_properties(contracts PROPERTIES UNITY_BUILD OFF)
 target_include_directories(contracts SYSTEM PUBLIC "${CMAKE_CURRENT_BINARY_DIR}")
 
 bookstore_test(NAME contracts_test DEPS contracts SRCS callers_test.cc methods_test.cc)

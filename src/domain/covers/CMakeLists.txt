@@ -1,4 +1,5 @@
-# Covers that a catalogue names by address: fetched, looked at, kept. Looking at bytes is pure.
+# covers_core (no I/O): image header parsing and the public address check.
+# covers: downloads cover images and stores them in PostgreSQL.
 bookstore_library(NAME covers_core LAYER 1
   HDRS picture.h public_address.h
   SRCS picture.cc public_address.cc

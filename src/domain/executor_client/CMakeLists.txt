@@ -1,4 +1,5 @@
-# This process's way to the executor cluster. The protocol of a submission is pure.
+# Client for the order executor cluster. The submission state machine (executor_client_core) is
+# pure.
 bookstore_library(NAME executor_client_core LAYER 1
   HDRS submission.h
   SRCS submission.cc

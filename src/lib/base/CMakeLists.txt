@@ -11,8 +11,8 @@ bookstore_test(NAME base_test LABELS fast pure DEPS base
 # For tests/fakes/base/file_call_recorder.h.
 target_link_options(base_test PRIVATE "LINKER:--wrap=fsync,--wrap=rename,--wrap=link")
 
-# A build that could be shipped refuses crash points.
-add_test(NAME crash_points_refused_in_release COMMAND ${CMAKE_COMMAND} -DBOOKSTORE_CRASH_POINTS=ON
-  -DCMAKE_BUILD_TYPE=Release -P "${CMAKE_SOURCE_DIR}/cmake/crash_points.cmake")
-set_tests_properties(crash_points_refused_in_release PROPERTIES LABELS fast
+# Checks that CMake rejects crash points in a Release build.
+bookstore_command_test(NAME crash_points_rejected_in_release LABELS fast
+  COMMAND ${CMAKE_COMMAND} -DBOOKSTORE_CRASH_POINTS=ON -DCMAKE_BUILD_TYPE=Release -P cmake/crash_points.cmake)
+set_tests_properties(crash_points_rejected_in_release PROPERTIES
   PASS_REGULAR_EXPRESSION "a Release build must not be")

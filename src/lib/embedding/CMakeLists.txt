@@ -1,4 +1,4 @@
-# The tokenizer is pure text work, batching is pure too; the model links oneDNN.
+# embedding_core is pure (tokenizer, batching, cache). embedding runs the model and links oneDNN.
 bookstore_library(NAME embedding_core LAYER 1
   HDRS batching.h tokenizer/tokenizer.h tokenizer/unicode.h vector_cache.h tokenizer/vocabulary.h
   SRCS batching.cc tokenizer/tokenizer.cc tokenizer/unicode.cc vector_cache.cc tokenizer/vocabulary.cc
@@ -16,7 +16,7 @@ bookstore_library(NAME embedding LAYER 2
   DEPS base json crypto embedding_core
   EXTERNAL absl threads dnnl)
 
-# One source for every instruction set; which one runs is decided when the process starts.
+# The kernel sources are compiled once per instruction set and selected at run time.
 set(kernel_options -O3 -ffp-contract=fast)
 set_source_files_properties(kernels/kernels_baseline.cc kernels/byte_kernels_baseline.cc PROPERTIES
   COMPILE_OPTIONS "${kernel_options}")
@@ -25,7 +25,8 @@ if(CMAKE_SYSTEM_PROCESSOR MATCHES "x86_64|AMD64")
     kernels/byte_kernels_avx512vnni.cc)
   set_source_files_properties(kernels/kernels_avx2.cc kernels/byte_kernels_avx2.cc PROPERTIES
     COMPILE_OPTIONS "${kernel_options};-mavx2;-mfma")
-  # GCC would move the products ahead of their sums and run out of registers.
+  # Without this flag, GCC schedules the multiplications ahead of the additions and spills
+  # registers.
   if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     set_property(SOURCE kernels/byte_kernels_avx2.cc APPEND PROPERTY COMPILE_OPTIONS -fno-tree-ter)
   endif()

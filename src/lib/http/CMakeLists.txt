@@ -5,7 +5,7 @@ bookstore_library(NAME http LAYER 2
   EXTERNAL absl boost threads zlib)
 
 if(BOOKSTORE_SANITIZE STREQUAL "thread")
-  # GCC warns that TSan does not see Asio's fences; what they order is ordered by locks as well.
+  # GCC warns that TSan does not model Asio's fences. The same accesses are also ordered by locks.
   target_compile_options(http PRIVATE -Wno-tsan)
 endif()
 

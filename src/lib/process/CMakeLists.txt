@@ -1,5 +1,5 @@
-# What a process says it is. The log of HEAD grows with every commit and checkout; where there is no
-# repository the version stands alone.
+# Generates version.cc. It depends on the reflog of HEAD, which changes with every commit and
+# checkout. Outside a git repository the version has no commit hash.
 execute_process(COMMAND git -C "${CMAKE_SOURCE_DIR}" rev-parse --path-format=absolute --git-path logs/HEAD
                 OUTPUT_VARIABLE head_log OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET)
 if(NOT EXISTS "${head_log}")

@@ -1,4 +1,4 @@
-# What to do about others that fail: decided here, applied by rpc, http and checkout. Pure.
+# Failure-handling algorithms without I/O, used by rpc, http and checkout.
 bookstore_library(NAME resilience LAYER 1
   HDRS adaptive_limit.h admission.h circuit_breaker.h failure_policy.h guard.h latency_limit.h retry_budget.h
   SRCS adaptive_limit.cc circuit_breaker.cc failure_policy.cc guard.cc latency_limit.cc
@@ -8,7 +8,7 @@ bookstore_test(NAME resilience_test LABELS fast pure DEPS resilience
   SRCS adaptive_limit_test.cc admission_test.cc circuit_breaker_test.cc guard_test.cc)
 bookstore_test(NAME resilience_allocation_test LABELS fast pure DEPS resilience SRCS allocation_test.cc)
 
-# The policy of data/ is built in, so that a process without a file has one.
+# Embeds data/failure_policy.json as the default for processes started without a policy file.
 set(policy "${CMAKE_SOURCE_DIR}/data/failure_policy.json")
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${policy}")
 file(READ "${policy}" BOOKSTORE_FAILURE_POLICY)

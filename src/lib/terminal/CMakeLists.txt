@@ -1,4 +1,4 @@
-# How programs speak to people: tables, colours, progress, local times.
+# Terminal output for command-line tools: tables, colours, progress bars and local times.
 bookstore_library(NAME terminal LAYER 1
   HDRS console.h local_time.h text.h
   SRCS console.cc local_time.cc text.cc

@@ -1,4 +1,4 @@
-# A risk score with reasons: features, rules as data and counters (pure), and their service.
+# Fraud scoring: a pure core (features, scorer, velocity counters) and the gRPC service.
 bookstore_library(NAME fraud_detection_core LAYER 1
   HDRS counters.h country_tables.h email_domain.h features.h lru_map.h scorer.h read_watermark.h windows.h
   SRCS counters.cc country_tables.cc email_domain.cc features.cc scorer.cc
@@ -8,7 +8,7 @@ bookstore_library(NAME fraud_detection_core LAYER 1
 bookstore_test(NAME fraud_detection_core_test LABELS fast pure DEPS fraud_detection_core EXTERNAL rapidcheck
   SRCS counters_test.cc features_test.cc lru_map_test.cc scorer_test.cc read_watermark_test.cc windows_test.cc)
 
-# The rules of data/ are built in, so that a process without a file has some.
+# Embeds data/fraud_rules.json as the default rule set, used when no rules file is given.
 set(rules "${CMAKE_SOURCE_DIR}/data/fraud_rules.json")
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${rules}")
 file(READ "${rules}" BOOKSTORE_FRAUD_RULES)

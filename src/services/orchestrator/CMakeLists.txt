@@ -1,4 +1,4 @@
-# The API's description is compiled in, so that a process cannot be started with another one.
+# The OpenAPI document is compiled in, so that it always matches the binary.
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS middleware/openapi.json)
 file(READ middleware/openapi.json BOOKSTORE_OPENAPI)
 configure_file(middleware/openapi_document.cc.in openapi_document.cc @ONLY)
@@ -30,7 +30,7 @@ bookstore_test(NAME orchestrator_test DEPS checkout_fakes orchestrator
        health/dependency_probes_test.cc catalogue_api/stale_cache_test.cc middleware/openapi_test.cc auth/admin_auth_test.cc options_test.cc middleware/static_files_test.cc admin_api/fault_route_test.cc
        middleware/request_headers_test.cc catalogue_api/recommendation_routes_test.cc)
 
-# With a database.
+# These tests need PostgreSQL.
 bookstore_test(NAME orchestrator_api_test LABELS fast database
   DEPS orchestrator checkout_fakes postgres_test_database
   SRCS admin_api/order_routes_test.cc api_test.cc catalogue_api/book_routes_test.cc catalogue_api/book_search_test.cc

@@ -1,5 +1,6 @@
-# Executes accepted orders exactly once. The core is pure: the queue, the coordinator and the log
-# over a Disk; the simulator and TSan run it. The disk of the file system has a target of its own.
+# The deterministic core: state machine, coordinator, replication and storage on the Disk interface.
+# It makes no system calls for I/O, so the simulator and the TSan tests can run it. The POSIX
+# implementation of Disk is a separate target.
 bookstore_library(NAME order_executor_core LAYER 2
   HDRS state_machine/admin_commands.h storage/bootstrap.h storage/disk.h state_machine/dispatch_queue.h state_machine/commands.h state_machine/format_version.h storage/raft_storage.h transport/peer_message.h replication/raft_driver.h replication/membership.h
        coordinator/order_clocks.h state_machine/order_state_machine.h state_machine/order_state.h storage/partial_snapshot.h coordinator/participants.h storage/hard_state_store.h replication/replica.h
@@ -16,7 +17,8 @@ bookstore_library(NAME order_executor_core LAYER 2
 bookstore_library(NAME order_executor_disk LAYER 3
   HDRS storage/posix_disk.h SRCS storage/posix_disk.cc DEPS order_executor_core)
 
-# The one thread of the executor and its inbox: no gRPC and no database, so that TSan runs it.
+# The node thread and its task queue. Independent of gRPC and PostgreSQL, so that it can run under
+# TSan.
 bookstore_library(NAME order_executor_node LAYER 3
   HDRS server/task_queue.h server/node.h transport/transport.h SRCS server/node.cc server/node_cluster.cc server/node_status.cc
   DEPS base causality order_executor_core EXTERNAL absl threads)

@@ -1,5 +1,4 @@
-# The core: what a payment may become, what the provider is asked, and how the sandbox judges a card.
-# No I/O.
+# The payment state machine, the provider protocol and the sandbox's card rules. No I/O.
 bookstore_library(NAME payment_core LAYER 3
   HDRS calls.h participant.h provider.h provider_steps.h sandbox_rules.h
   SRCS calls.cc participant.cc provider_steps.cc sandbox_rules.cc

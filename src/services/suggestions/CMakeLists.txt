@@ -1,5 +1,5 @@
-# Books for a cart, a page or a customer: the ranking (pure), the vectors and the purchases in
-# PostgreSQL, what keeps both in step, the service.
+# suggestions_core holds the pure ranking code. suggestions adds the PostgreSQL stores, the
+# background workers that update them, and the gRPC service.
 bookstore_library(NAME suggestions_core LAYER 2
   HDRS book.h vectors/book_text.h ranking/co_purchase.h ranking/demand.h ranking/diversity.h ranking/edition.h ranking/ranking.h ranking/reason.h ranking/series.h
   SRCS vectors/book_text.cc ranking/co_purchase.cc ranking/demand.cc ranking/diversity.cc ranking/edition.cc ranking/ranking.cc ranking/reason.cc ranking/series.cc

@@ -1,4 +1,4 @@
-# What operators type: ./bookstore's commands and bookstorectl.
+# The commands of ./bookstore and bookstorectl.
 
 # The command summaries are embedded from the help text that ./bookstore prints.
 set(help "${CMAKE_SOURCE_DIR}/tools/help.txt")

@@ -1,5 +1,5 @@
-# Everything of a running shop that is no service: supervisor and children, the private PostgreSQL,
-# the state folder, who listens where.
+# Runs the shop's processes on one host: supervisor, embedded PostgreSQL, state folder, port
+# allocation and fault injection.
 bookstore_library(NAME platform LAYER 4
   HDRS state/address.h fault_injection/proxy_wiring.h certificates.h supervisor/subprocess.h supervisor/daemonize.h state/endpoints.h cluster_bootstrap.h os/fd.h state/install_paths.h supervisor/log_collector.h platform.h os/ports.h
        postgres/stale_locks.h postgres/postgres_versions.h postgres/embedded_postgres.h os/procfs.h service_specs.h supervisor/signals.h
@@ -17,5 +17,5 @@ bookstore_test(NAME platform_test DEPS platform
 # For tests/fakes/base/file_call_recorder.h.
 target_link_options(platform_test PRIVATE "LINKER:--wrap=fsync,--wrap=rename,--wrap=link")
 
-bookstore_test(NAME timeline_watch_test LABELS failover SRCS postgres/timeline_watch_test.cc
+bookstore_test(NAME timeline_watch_test LABELS failover slice SRCS postgres/timeline_watch_test.cc
   DEPS platform postgres_two_servers)

@@ -1,5 +1,5 @@
-# Replays etcd-raft's data-driven scripts against src/lib/raft: a test, and a program of its own for
-# `./bookstore conformance raft`.
+# Replays etcd-io/raft's data-driven scripts against src/lib/raft. Built as a test and as the
+# program behind `./bookstore conformance raft`.
 add_library(raft_conformance STATIC comparison.cc confchange_suite.cc group.cc
             interaction_suite.cc quorum_suite.cc report.cc
             runner.cc script.cc)

@@ -1,4 +1,4 @@
-# Token ids beside those of the tokenizers library: `./bookstore check tokenizer`.
+# `./bookstore check tokenizer`: compares our token ids with those of the `tokenizers` library.
 add_library(tokenizer_conformance STATIC check.cc comparison.cc reference_tokenizer.cc texts.cc)
 target_link_libraries(tokenizer_conformance PUBLIC bench_studies embedding terminal)
 

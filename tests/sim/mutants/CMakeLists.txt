@@ -1,4 +1,4 @@
-# The simulator once more, over copies of the product's sources that have the bugs of the tables.
+# Builds the simulator again from copies of the production sources that contain the mutants.
 set(copies "${CMAKE_CURRENT_BINARY_DIR}/mutated")
 set(tables "${CMAKE_CURRENT_SOURCE_DIR}/core.toml" "${CMAKE_CURRENT_SOURCE_DIR}/log.toml"
     "${CMAKE_CURRENT_SOURCE_DIR}/shop.toml")
@@ -16,7 +16,7 @@ list(TRANSFORM changed PREPEND "${copies}/" OUTPUT_VARIABLE copied)
 list(TRANSFORM changed PREPEND "${CMAKE_SOURCE_DIR}/" OUTPUT_VARIABLE originals)
 set(mutate python3 "${CMAKE_CURRENT_SOURCE_DIR}/mutate.py" "${CMAKE_SOURCE_DIR}")
 add_custom_command(OUTPUT ${copied} "${copies}/cases.cc" COMMAND ${mutate} "${copies}"
-  DEPENDS mutate.py ${tables} ${originals} COMMENT "writing the mutants" VERBATIM)
+  DEPENDS mutate.py ${tables} ${originals} COMMENT "Generating the mutated sources" VERBATIM)
 
 set(sources "")
 foreach(source IN LISTS sim_sources)
@@ -35,14 +35,14 @@ foreach(library IN ITEMS raft order_executor_core inventory_core payment_core or
   endforeach()
 endforeach()
 add_executable(raft_sim_mutants EXCLUDE_FROM_ALL "${copies}/cases.cc" main.cc ${sources})
-# The copies' headers come first.
+# The mutated headers take precedence over the originals.
 list(TRANSFORM BOOKSTORE_SOURCE_GROUPS PREPEND "${copies}/src/" OUTPUT_VARIABLE copied_roots)
 target_include_directories(raft_sim_mutants PRIVATE ${copied_roots} "${CMAKE_SOURCE_DIR}"
   ${BOOKSTORE_INCLUDE_ROOTS})
 target_link_libraries(raft_sim_mutants PRIVATE base causality orders_core participant_core
   transaction_verification_core)
-set_target_properties(raft_sim_mutants PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin")
+set_target_properties(raft_sim_mutants PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin"
+                      EXPORT_COMPILE_COMMANDS OFF)
 
-# Who changes the text of a bug hears of it without the suite.
-add_test(NAME raft_sim_mutants_table COMMAND ${mutate})
-set_tests_properties(raft_sim_mutants_table PROPERTIES LABELS fast TIMEOUT 60)
+# Fails in the fast suite when a source line that a mutant replaces has changed.
+bookstore_command_test(NAME raft_sim_mutants_table LABELS fast COMMAND ${mutate})

@@ -1,0 +1,34 @@
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    runs-on: ubuntu-latest
+    timeout-minutes: 360
+    container:
+      image: node:20-bookworm  # Debian 12 with git, and Node.js for the browser tests
+      options: --init  # reaps the processes that the fault tests orphan
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0  # clang-tidy compares with an earlier commit
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - name: Merge gate
+        if: github.event_name == 'push' || github.event_name == 'pull_request'
+        timeout-minutes: 60
+        env:
+          BOOKSTORE_LINT_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
+        run: .ci/run
+      - name: Nightly suites
+        if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+        run: .ci/nightly

@@ -1,0 +1,89 @@
+# The tests of the long suites that run a tool or a script. Suites that are a single GoogleTest
+# binary are declared beside their sources.
+
+# suite_test(NAME name SUITE label COMMAND ... [ARGUMENTS ...] [SLICE ...] <bookstore_command_test options>)
+#
+# Registers COMMAND with ARGUMENTS in the suite. With SLICE, also registers the test <name>_slice,
+# which runs COMMAND with those arguments instead and belongs to the suite `slice`.
+function(suite_test)
+  cmake_parse_arguments(ARG "SERIAL" "NAME;SUITE" "COMMAND;ARGUMENTS;SLICE;LABELS;BUILDS;PACKAGES" ${ARGN})
+  set(options BUILDS ${ARG_BUILDS} PACKAGES ${ARG_PACKAGES})
+  if(ARG_SERIAL)
+    list(APPEND options SERIAL)
+  endif()
+  bookstore_command_test(NAME ${ARG_NAME} LABELS ${ARG_SUITE} ${ARG_LABELS} TIMEOUT 3600 ${options}
+    COMMAND ${ARG_COMMAND} ${ARG_ARGUMENTS})
+  if(ARG_SLICE)
+    bookstore_command_test(NAME ${ARG_NAME}_slice LABELS slice ${ARG_LABELS} TIMEOUT 900 ${options}
+      COMMAND ${ARG_COMMAND} ${ARG_SLICE})
+  endif()
+endfunction()
+
+# Model checking and simulation.
+foreach(model IN ITEMS checkout_models clean_up_models)
+  suite_test(NAME ${model} SUITE models BUILDS ${model} COMMAND $<TARGET_FILE:${model}> SLICE --slice)
+  suite_test(NAME ${model}_mutants SUITE mutants LABELS slice BUILDS ${model}
+    COMMAND $<TARGET_FILE:${model}> --mutants)
+endforeach()
+suite_test(NAME sim_mutants SUITE mutants BUILDS raft_sim_mutants
+  COMMAND $<TARGET_FILE:raft_sim_mutants> SLICE --starts 1)
+suite_test(NAME sim_raft SUITE sim BUILDS raft_sim_main COMMAND $<TARGET_FILE:raft_sim_main> --minutes 2
+  ARGUMENTS --seeds 2000 --twice 200 SLICE --seeds 300 --twice 30 --seed {seed})
+suite_test(NAME sim_shop SUITE sim BUILDS raft_sim_main COMMAND $<TARGET_FILE:raft_sim_main> --shop --minutes 0.5
+  ARGUMENTS --seeds 2000 --twice 200 SLICE --seeds 300 --twice 30 --seed {seed})
+suite_test(NAME tokenizer_reference SUITE tokenizer BUILDS tokenizer_conformance_main
+  COMMAND ./bookstore check tokenizer SLICE --lines 50000 --code-point-step 16 --seed {seed})
+
+# Services with a real database.
+foreach(binary IN ITEMS inventory_store_test payment_test)
+  string(REGEX REPLACE "_.*" "_sequences" name ${binary})
+  suite_test(NAME ${name} SUITE sequences LABELS database BUILDS ${binary}
+    COMMAND env BOOKSTORE_SEED={seed} GTEST_FILTER=*Sequences*
+    ARGUMENTS BOOKSTORE_SEQUENCES=10000 $<TARGET_FILE:${binary}>
+    SLICE BOOKSTORE_SEQUENCES=2000 $<TARGET_FILE:${binary}>)
+endforeach()
+suite_test(NAME clean_up_stress SUITE clean-up LABELS database BUILDS clean_up_stress SERIAL
+  COMMAND $<TARGET_FILE:clean_up_stress> --seed {seed} ARGUMENTS --orders 10000 SLICE --orders 1000)
+bookstore_command_test(NAME faults_slice LABELS slice database BUILDS apps faults_test SERIAL TIMEOUT 900
+  COMMAND env BOOKSTORE_SLICE={seed} $<TARGET_FILE:faults_test>)
+bookstore_command_test(NAME races_slice LABELS slice database BUILDS apps integration_races_test SERIAL TIMEOUT 400
+  COMMAND env BOOKSTORE_SLICE={seed} $<TARGET_FILE:integration_races_test> --gtest_filter=TwoOrchestrators.*)
+if(BOOKSTORE_CRASH_POINTS)
+  bookstore_command_test(NAME crash_points_slice LABELS crash-slice database BUILDS apps crash_points_test
+    SERIAL TIMEOUT 900 COMMAND env BOOKSTORE_SLICE={seed} $<TARGET_FILE:crash_points_test>)
+  suite_test(NAME clean_up_crash_points SUITE crash-points LABELS crash-slice database BUILDS clean_up_stress SERIAL
+    COMMAND $<TARGET_FILE:clean_up_stress> --orders 400 --tombstone-seconds 5)
+endif()
+
+# Whole platforms started with ./bookstore up: the pytest scenarios in tests/system.
+set(pytest /usr/bin/python3 -B -m pytest -p no:cacheprovider --verbose --durations=0 --seed={seed})
+suite_test(NAME readme SUITE readme LABELS slice BUILDS apps bookstore_bench PACKAGES python3-pytest SERIAL
+  COMMAND ${pytest} tests/system/test_readme.py)
+foreach(suite IN ITEMS chaos cluster)
+  suite_test(NAME ${suite} SUITE ${suite} BUILDS apps bookstore_bench bookstore_chaos PACKAGES python3-pytest SERIAL
+    COMMAND ${pytest} tests/system/test_${suite}.py SLICE --slice)
+endforeach()
+suite_test(NAME schemathesis SUITE schemathesis BUILDS apps PACKAGES python3-pytest python3-venv SERIAL
+  COMMAND ${pytest} tests/system/test_schemathesis.py SLICE --slice)
+suite_test(NAME pages SUITE pages BUILDS apps PACKAGES python3-pytest chromium SERIAL
+  COMMAND ${pytest} tests/system/test_pages.py SLICE --slice)
+suite_test(NAME rolling_upgrade SUITE upgrade BUILDS apps bookstore_bench order_executor_ahead SERIAL
+  COMMAND sh -c [[python3 tests/upgrade/rolling_upgrade.py "$1" "$2" --model "$BOOKSTORE_MODEL_DIR"]] sh
+          "${CMAKE_BINARY_DIR}/bin" $<TARGET_FILE:order_executor_ahead>)
+
+# Static checks.
+suite_test(NAME lint_format SUITE lint PACKAGES clang-format-16 COMMAND tools/lint.sh format)
+suite_test(NAME lint_tidy SUITE lint PACKAGES clang-tidy-16 SERIAL COMMAND tools/lint.sh tidy)
+suite_test(NAME lint_scripts SUITE lint PACKAGES shellcheck COMMAND tools/lint.sh scripts)
+suite_test(NAME lint_types SUITE lint COMMAND tools/lint.sh types)
+suite_test(NAME lint_alerts SUITE lint COMMAND tools/promtool.sh test rules data/alerts_test.yml)
+suite_test(NAME lint_workflows SUITE lint COMMAND tools/lint.sh workflows)
+suite_test(NAME headers SUITE headers
+  COMMAND ${CMAKE_COMMAND} --build "${CMAKE_BINARY_DIR}" --target all_verify_interface_header_sets)
+
+if(BOOKSTORE_COVERAGE)
+  set(binaries raft_test raft_scenarios_test raft_conformance_test raft_sim_test order_executor_core_test)
+  list(TRANSFORM binaries REPLACE ".+" "$<TARGET_FILE:\\0>" OUTPUT_VARIABLE programs)
+  suite_test(NAME raft_coverage SUITE coverage BUILDS ${binaries}
+    COMMAND python3 tools/raft_coverage.py "${CMAKE_SOURCE_DIR}" "${CMAKE_BINARY_DIR}" ${programs})
+endif()

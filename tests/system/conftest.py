@@ -1,0 +1,76 @@
+"""Options and fixtures for the scenarios that start a whole platform with ./bookstore."""
+import json
+import os
+import pathlib
+import shutil
+import socket
+import subprocess
+import tempfile
+
+import pytest
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+
+
+def pytest_addoption(parser):
+    parser.addoption("--slice", action="store_true", help="run the short version that CI runs")
+    parser.addoption("--seed", default="1", help="seed of the randomized scenarios")
+
+
+def pytest_configure(config):
+    config.addinivalue_line("markers", "long: not part of a run with --slice")
+
+
+def pytest_runtest_setup(item):
+    if item.get_closest_marker("long") and item.config.getoption("slice"):
+        pytest.skip("not part of the slice")
+
+
+def run_bookstore(*arguments):
+    """Runs ./bookstore and returns its standard output. Fails the test on a non-zero exit code."""
+    options = ["--no-install"] if os.environ.get("BOOKSTORE_INSTALL") == "no" else []
+    if version := os.environ.get("BOOKSTORE_ACCEPT_PGVECTOR"):
+        options += ["--accept-pgvector", version]
+    result = subprocess.run([ROOT / "bookstore", *options, *map(str, arguments)], stdout=subprocess.PIPE, text=True)
+    print(result.stdout)
+    assert result.returncode == 0, f"./bookstore {arguments} failed"
+    return result.stdout
+
+
+class Platform:
+    """A state folder and an HTTP port that no other platform uses."""
+
+    def __init__(self):
+        # pytest's tmp_path is private, but the PostgreSQL user must be able to enter this folder.
+        self.state = pathlib.Path(tempfile.mkdtemp(prefix="bookstore-system-"))
+        self.state.chmod(0o755)
+        self.port = next(port for port in range(20000 + os.getpid() % 9000, 30000) if self._is_free(port))
+        self.url = f"http://localhost:{self.port}"
+
+    @staticmethod
+    def _is_free(port):
+        with socket.socket() as probe:
+            return probe.connect_ex(("127.0.0.1", port)) != 0
+
+    def run(self, *arguments):
+        return run_bookstore(*arguments, "--state", self.state)
+
+    def json(self, *arguments):
+        return json.loads(self.run(*arguments, "--json"))
+
+    def up(self, *options):
+        return self.run("up", "--detach", "--http", self.port, *options)
+
+
+@pytest.fixture
+def bookstore():
+    return run_bookstore
+
+
+@pytest.fixture
+def platform():
+    """A platform that is not started yet. It is stopped and deleted after the test."""
+    platform = Platform()
+    yield platform
+    subprocess.run([ROOT / "bookstore", "down", "--state", platform.state])
+    shutil.rmtree(platform.state)

@@ -1,0 +1,65 @@
+"""Runs the commands that the README and the operations runbook document."""
+import json
+import re
+import shutil
+import subprocess
+import time
+import urllib.request
+
+from conftest import ROOT
+
+POLICY = ROOT / "data" / "failure_policy.json"
+
+
+def place_readme_order(platform):
+    """Runs the README's curl command against the platform and waits until the order completes."""
+    blocks = re.findall(r"^```sh\n(.*?)^```", (ROOT / "README.md").read_text(), re.DOTALL | re.MULTILINE)
+    (command,) = [block for block in blocks if "v1/checkout" in block]
+    response = subprocess.check_output(["bash", "-c", command.replace("http://localhost:8080", platform.url)], text=True)
+    assert response.startswith("HTTP/1.1 202"), response
+    location = re.search(r"^Location: (\S+)", response, re.MULTILINE)[1]
+    request = urllib.request.Request(platform.url + location, headers={"Prefer": "wait=10"})
+    assert json.load(urllib.request.urlopen(request))["status"] == "completed"
+
+
+def check_metrics(platform):
+    """Checks the metrics of every process with `promtool check metrics`."""
+    endpoints = json.loads((platform.state / "endpoints.json").read_text())
+    urls = [platform.url] + [f"http://{service['metrics']}" for service in endpoints["services"].values()]
+    assert len(urls) == 9
+    for url in urls:
+        metrics = urllib.request.urlopen(f"{url}/metrics").read()
+        subprocess.run([ROOT / "tools" / "promtool.sh", "check", "metrics"], input=metrics, check=True)
+
+
+def test_documented_commands_succeed_and_metrics_pass_promtool(platform, bookstore):
+    platform.up()
+    place_readme_order(platform)
+    platform.run("demo")
+    platform.run("orders", "list", "needs_attention")
+    platform.run("breakers")
+    platform.run("breakers", "open", "payment/execution", "--reason", "test")
+    platform.run("breakers", "release", "payment/execution")
+    bookstore("check", "policy", POLICY)
+    platform.run("bench", "checkout", "--rate", 20, "--seconds", 3)
+    platform.run("audit")
+    platform.run("status")
+    check_metrics(platform)
+    platform.run("down")
+
+
+def test_policy_file_and_breaker_override_survive_a_restart(platform):
+    policy = shutil.copy(POLICY, platform.state / "mine.json")
+    platform.up("--failure-policy", policy)
+    platform.run("breakers", "open", "verification/checkout", "--reason", "test")
+    platform.run("down")
+
+    assert "forced open verification/checkout" in platform.up()
+    platform.run("breakers", "release", "verification/checkout")
+
+    # The file is still watched: an invalid edit is reported, and orders continue.
+    policy.write_text("{")
+    deadline = time.monotonic() + 30
+    while not re.search(r"orchestrator is degraded: .*mine\.json", platform.run("status"), re.DOTALL):
+        assert time.monotonic() < deadline, "status does not report the invalid policy"
+    place_readme_order(platform)

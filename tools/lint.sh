@@ -1,0 +1,56 @@
+#!/usr/bin/env bash
+# Usage: tools/lint.sh format|tidy|scripts|types|workflows
+# Runs one static check; `./bookstore test --suite lint` runs them all. Exits with 77 if the check
+# was skipped because an optional tool is missing.
+set -euo pipefail
+cd -- "$(dirname -- "${BASH_SOURCE[0]}")/.."
+
+require() {
+  command -v "$1" >/dev/null || { echo "skipped: $1 is not installed" && exit 77; }
+}
+
+lint_format() {
+  git ls-files -z '*.cc' '*.h' | xargs -0 clang-format-16 --dry-run -Werror
+}
+
+# Prints the commit that changes are compared with: BOOKSTORE_LINT_BASE, the point where this branch
+# left origin/main, or the parent commit.
+base_commit() {
+  local base
+  git rev-parse --quiet --verify "${BOOKSTORE_LINT_BASE:-}^{commit}" 2>/dev/null && return
+  base=$(git merge-base HEAD origin/main 2>/dev/null) && [[ $base != $(git rev-parse HEAD) ]] || base=HEAD~1
+  echo "$base"
+}
+
+# Checks the changed files. A changed header is checked through its source file, if it has one.
+lint_tidy() {
+  local file files
+  mapfile -t files < <(git diff --name-only --diff-filter=d "$(base_commit)" -- '*.cc' '*.h' | while read -r file; do
+    if [[ -e ${file%.*}.cc ]]; then echo "${file%.*}.cc"; else echo "$file"; fi
+  done | sort -u)
+  echo "clang-tidy: ${#files[@]} changed files"
+  ((${#files[@]})) || return 0
+  cmake --preset dev >/dev/null
+  cmake --build --preset dev --target generated_headers >/dev/null
+  # Clang rejects this GCC option.
+  mkdir -p build/dev/tidy
+  sed 's/ -fno-tree-ter//' build/dev/compile_commands.json >build/dev/tidy/compile_commands.json
+  printf '%s\0' "${files[@]}" | xargs -0 -n 1 -P "$(nproc)" clang-tidy-16 --quiet -p build/dev/tidy --extra-arg=-w
+}
+
+lint_scripts() {
+  git ls-files -z bookstore '*.sh' .ci | xargs -0 shellcheck -x
+}
+
+lint_types() {
+  require npm
+  npm --prefix tests/pages ci --no-audit --no-fund
+  npm --prefix tests/pages run --silent types
+}
+
+lint_workflows() {
+  require actionlint
+  actionlint
+}
+
+"lint_$1"

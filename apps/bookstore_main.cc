@@ -1,4 +1,4 @@
-// The binary behind ./bookstore's commands.
+// Entry point of the binary that implements the commands of the ./bookstore script.
 #include "cli/cli.h"
 
 int main(int argc, char** argv) {

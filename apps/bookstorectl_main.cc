@@ -1,4 +1,4 @@
-// bookstorectl: what an operator does to a running platform.
+// Entry point of bookstorectl, the administration tool for a running platform.
 #include "cli/ctl.h"
 
 int main(int argc, char** argv) {

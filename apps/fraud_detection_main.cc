@@ -1,4 +1,4 @@
-// The process that scores the risk of orders.
+// Entry point of the fraud detection service, which scores the risk of orders.
 #include "causality/order_registry.h"
 #include "crypto/platform_key.h"
 #include "fraud_detection/options.h"
@@ -32,12 +32,12 @@ int main(int argc, char** argv) {
       {.orders_max = checker.orders_max(), .counters = options.counters()},
       {process.clock(), process.metrics(), *key, rules, *ip_countries});
   fraud_detection::RulesWatch watch(rules, [&](const auto& status) { service.reloaded(status); });
-  // One connection for the history's thread.
+  // The history thread needs one connection.
   postgres::Pool pool({options.database, 1}, process.clock());
   fraud_detection::History history(
       pool, options.history(crypto::key_check_value(*key)),
       [&](const auto& page) { service.load(page); },
-      [&] { process.stop("this database was made with another platform key"); });
+      [&] { process.stop("the database was created with a different platform key"); });
   service.use_history(history);
   fraud_detection::export_metrics(history, process.metrics());
   rpc::Server server({.listen = process.listen()}, process.clock(), &ledger);
@@ -50,7 +50,7 @@ int main(int argc, char** argv) {
       "rules", [&] { return rules.complaint(); }, /*required=*/false);
   process.readiness().ask(
       "history", [&] { return history.reason(); }, /*required=*/false);
-  // Scores without what was counted before are worse, not wrong: so long and no longer.
+  // Waits up to 3 s for the history to load. Scores without it are less accurate but still valid.
   history.wait_settled(base::Deadline::after(process.clock(), 3'000));
   if (const auto status = process.start(); !status.ok()) return process.fail(status);
   const auto port = server.start();

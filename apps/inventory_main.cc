@@ -1,4 +1,5 @@
-// inventory: holds and sells the stock, a participant of the order's two-phase commit.
+// Entry point of the inventory service, the two-phase commit participant that holds and sells
+// stock.
 #include "inventory/service.h"
 #include "inventory/store.h"
 #include "postgres/health_probe.h"
@@ -18,10 +19,10 @@ int run(int argc, char** argv) {
   std::string database;
   int64_t threads = 4;
   process.option("database", &database, "PostgreSQL URL", process::Process::Required::kYes);
-  process.option("threads", &threads, "Calls served at once, each with a connection", 1, 64);
+  process.option("threads", &threads, "Worker threads, one database connection each", 1, 64);
   if (const auto exit_code = process.parse()) return *exit_code;
 
-  // One connection a serving thread, and one for the probe.
+  // One connection per worker thread, plus one for the health probe.
   postgres::Pool pool({database, static_cast<size_t>(threads) + 1}, process.clock());
   postgres::HealthProbe probe(pool);
   inventory::Store store(pool, "inventory");

@@ -1,4 +1,5 @@
-// orchestrator: the HTTP API. HTTP and JSON outside, gRPC and the database inside.
+// Entry point of the orchestrator, which serves the HTTP API and calls the other services over
+// gRPC.
 #include "covers/fetcher.h"
 #include "covers/public_address.h"
 #include "crypto/platform_key.h"
@@ -15,7 +16,7 @@
 int main(int argc, char** argv) {
   using namespace bookstore;
   process::Process process({.name = "orchestrator",
-                            .purpose = "The bookstore's HTTP API: checkout, orders, books.",
+                            .purpose = "Serves the HTTP API for checkout, orders and books.",
                             .listen = "localhost:8080",
                             .metrics_listener = false},
                            argc, argv);
@@ -61,6 +62,6 @@ int main(int argc, char** argv) {
   return process.run_until_stopped([&](base::Deadline deadline) {
     backends.stop_waits();
     server.shutdown(deadline);
-    backends.database.stop();  // before anything that its tasks use ends
+    backends.database.stop();  // must stop before the objects that its tasks use are destroyed
   });
 }

@@ -1,4 +1,5 @@
-// order_executor: accepts orders into its log and executes each exactly once.
+// Entry point of the order executor, which accepts orders into its Raft log and executes each
+// exactly once.
 #include "order_executor/clock/database_clock.h"
 #include "order_executor/metrics.h"
 #include "order_executor/options.h"
@@ -26,7 +27,8 @@ int run(int argc, char** argv) {
 
   auto disk = order_executor::PosixDisk::open_directory(options.data);
   if (!disk.ok()) return process.fail(disk.status());
-  // A connection each for the projection, the histories, the clock, the breakers and the probe.
+  // One connection each for the projector, the history writer, the database clock, the breaker
+  // overrides and the health probe.
   postgres::Pool pool({options.database, 5}, process.clock());
   postgres::HealthProbe probe(pool);
   orders::Store store(pool);
@@ -72,7 +74,7 @@ int run(int argc, char** argv) {
   if (const auto status = process.start(); !status.ok()) return process.fail(status);
   process.set_ready(true);
   return process.run_until_stopped([&](base::Deadline deadline) {
-    node.stop();  // answers everyone who waits, long polls too
+    node.stop();  // completes all pending requests, including long polls
     peers.end_replies();
     server.shutdown(deadline);
   });

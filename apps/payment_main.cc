@@ -1,5 +1,5 @@
-// payment: the vault, and a participant of the order's two-phase commit that authorises, captures
-// and voids at the provider.
+// Entry point of the payment service: the card vault, and the two-phase commit participant that
+// authorises, captures and voids payments at the provider.
 #include "crypto/platform_key.h"
 #include "payment/payments.h"
 #include "payment/sandbox.h"
@@ -15,37 +15,38 @@ namespace {
 using namespace bookstore;
 
 constexpr base::DurationMs kStartMs = 10'000;
-// The lists of orders that a coordinator has under way, and a few for the vault, the probe and late
-// answers: cards that come together share one.
+// Enough for the coordinator's in-flight order batches, plus a few for the vault, the health probe
+// and late provider responses. Concurrent card writes share one connection.
 constexpr size_t kConnections = 16;
 constexpr size_t kSandboxConnections = 8;
 
 int run(int argc, char** argv) {
   process::Process process({.name = "payment",
-                            .purpose = "Keeps cards and takes payments for the bookstore.",
+                            .purpose = "Tokenises cards and processes payments.",
                             .listen = "127.0.0.1:7105"},
                            argc, argv);
   using process::Process;
   std::string database;
   std::string sandbox_database;
   std::string key_file;
-  // More than a silent provider's callers can hold, and a crowd that has its cards kept.
+  // Exceeds the threads that an unresponsive provider can block, and leaves room for a burst of
+  // tokenisation calls.
   int64_t threads = 32;
-  int64_t provider_threads = 32;  // a list of orders goes to the provider at once
+  int64_t provider_threads = 32;  // the orders of a batch are sent to the provider in parallel
   process.option("database", &database, "PostgreSQL URL", Process::Required::kYes);
   process.option("sandbox-database", &sandbox_database,
                  "PostgreSQL URL of the sandbox provider (default: --database)");
-  process.option("key-file", &key_file, "The platform's key; made if there is none",
+  process.option("key-file", &key_file, "Platform key file; created if missing",
                  Process::Required::kYes);
-  process.option("threads", &threads, "Calls served at once", 1, 64);
-  process.option("provider-threads", &provider_threads, "Provider calls at once", 1, 64);
+  process.option("threads", &threads, "Worker threads", 1, 64);
+  process.option("provider-threads", &provider_threads, "Maximum concurrent provider calls", 1, 64);
   if (const auto exit_code = process.parse()) return *exit_code;
   const auto platform_key = crypto::load_platform_key(key_file, crypto::IfMissing::kMake);
   if (!platform_key.ok()) return process.fail(platform_key.status());
 
   postgres::Pool pool({database, kConnections}, process.clock());
-  // The sandbox stands for another company: its own connections and transactions. Most of its calls
-  // share one.
+  // The sandbox simulates an external provider, so it has its own connections and transactions.
+  // Most of its calls are batched on one connection.
   postgres::Pool sandbox_pool(
       {sandbox_database.empty() ? database : sandbox_database, kSandboxConnections},
       process.clock());

@@ -1,4 +1,5 @@
-// suggestions: books for a cart, a page or a customer, by what they are about and who bought them.
+// Entry point of the suggestions service, which recommends books for a cart, a page or a customer
+// from their content and from purchase history.
 #include "postgres/health_probe.h"
 #include "process/checker_options.h"
 #include "process/process.h"
@@ -15,7 +16,7 @@ constexpr base::DurationMs kStartMs = 10'000;
 
 int run(int argc, char** argv) {
   process::Process process({.name = "suggestions",
-                            .purpose = "Suggests books near a cart, and keeps their vectors.",
+                            .purpose = "Recommends books and maintains their embeddings.",
                             .listen = "127.0.0.1:7103"},
                            argc, argv);
   std::string database, model_folder, model_revision, accepted_pgvector, precision = "fp32",
@@ -25,15 +26,16 @@ int run(int argc, char** argv) {
   process.option("database", &database, "PostgreSQL URL", process::Process::Required::kYes);
   process.option("model", &model_folder, "Folder of the embedding model",
                  process::Process::Required::kYes);
-  process.flag("own-model", &own_model, "Take any BERT sentence-transformers folder as the model");
-  process.option("model-revision", &model_revision, "Refuse a model of another revision");
-  process.option("precision", &precision, "Of the model's layers: fp32, or int8 for speed");
-  process.option("previous-model", &previous_model, "Answers until --model has every vector");
-  process.option("accept-pgvector", &accepted_pgvector, "Oldest pgvector, if not 0.8.6");
-  process.option("threads", &threads, "Calls served at once, each with a connection", 1, 64);
+  process.flag("own-model", &own_model, "Accept any BERT sentence-transformers model");
+  process.option("model-revision", &model_revision, "Required revision of the model");
+  process.option("precision", &precision, "Inference precision: fp32, or int8 (faster)");
+  process.option("previous-model", &previous_model, "Model that serves queries until --model has embedded every book");
+  process.option("accept-pgvector", &accepted_pgvector, "Minimum pgvector version (default: 0.8.6)");
+  process.option("threads", &threads, "Worker threads, one database connection each", 1, 64);
   process::CheckerOptions checker(process, "suggestions");
   if (const auto exit_code = checker.parse()) return *exit_code;
-  // One connection a serving thread, one each for the indexer, the counting and the probe.
+  // One connection per worker thread, plus one each for the indexer, the purchase follower and the
+  // health probe.
   postgres::Pool pool({database, static_cast<size_t>(threads) + 3}, process.clock());
   postgres::HealthProbe probe(pool);
   const auto models = suggestions::Models::load(

@@ -1,4 +1,5 @@
-// The process that checks cards and billing addresses before payment.
+// Entry point of the transaction verification service, which checks cards and billing addresses
+// before payment.
 #include <string>
 
 #include "causality/order_registry.h"

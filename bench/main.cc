@@ -1,4 +1,4 @@
-// What measures: a binary of its own, made by the first `./bookstore bench`.
+// The bookstore_bench binary. `./bookstore bench` builds it on first use.
 #include "bench/commands.h"
 
 int main(int argc, char** argv) {

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""Finishes a build: publish.py FOLDER, where esbuild has left assets/NAME.HASH.EXT.
+"""Finishes a web build: publish.py FOLDER, where esbuild has written assets/NAME.HASH.EXT.
 
-Writes the pages, in which "{shop.js}" stands for the file of today's hash, and routes.json: what the
-server answers to which path. The server has no list of its own.
+Writes the HTML pages, replacing placeholders such as "{shop.js}" with the hashed file names, and
+routes.json, which maps each path to a file. The server takes its static routes only from that file.
 """
 import json
 import pathlib
@@ -14,8 +14,8 @@ TYPES = {
     ".css": "text/css; charset=utf-8", ".html": "text/html; charset=utf-8",
     ".js": "text/javascript; charset=utf-8", ".svg": "image/svg+xml", ".woff2": "font/woff2",
 }
-FOR_EVER = "public, max-age=31536000, immutable"  # another content has another name
-ASK_FIRST = "no-cache"
+CACHE_IMMUTABLE = "public, max-age=31536000, immutable"  # File names contain a content hash.
+CACHE_REVALIDATE = "no-cache"
 
 
 def route(path, file, cache_control):
@@ -24,7 +24,7 @@ def route(path, file, cache_control):
 
 
 def with_preloads(html, out):
-    """A script's own parts come at the same time as the script, not after it."""
+    """Adds modulepreload links, so that a script's imports load in parallel with it."""
     def line(match):
         script = (out / match[2][1:]).read_text(encoding="utf-8")
         parts = re.findall(r'(?:from|import)"/assets/([\w.]+\.js)"', script)
@@ -32,13 +32,13 @@ def with_preloads(html, out):
     return re.sub(r'^( *)<script type="module" src="([^"]+)">', line, html, flags=re.M)
 
 
-def with_question(page, question, out):
-    """A copy of a page whose first question to the API goes out with it, not after its script has run."""
+def with_api_preload(page, url, out):
+    """Writes a copy of `page` that preloads its first API request, and returns the copy's name."""
     html = (out / page).read_text(encoding="utf-8")
-    link = f'  <link rel="preload" href="{question.replace("&", "&amp;")}" as="fetch" crossorigin>\n</head>'
-    asking = page.replace(".html", "-asking.html")
-    (out / asking).write_text(html.replace("</head>", link), encoding="utf-8")
-    return asking
+    link = f'  <link rel="preload" href="{url.replace("&", "&amp;")}" as="fetch" crossorigin>\n</head>'
+    copy = page.replace(".html", "-preload.html")
+    (out / copy).write_text(html.replace("</head>", link), encoding="utf-8")
+    return copy
 
 
 def main(folder):
@@ -49,14 +49,14 @@ def main(folder):
     for page in set(source["pages"].values()):
         html = (WEB / page).read_text(encoding="utf-8")
         (out / page).parent.mkdir(parents=True, exist_ok=True)
-        # A font that could not be cut has no line.
+        # Drop the lines that refer to a font that was not generated.
         html = re.sub(r"^.*\{([\w-]+\.woff2)\}.*\n", lambda m: m[0] if m[1] in assets else "", html, flags=re.M)
         html = re.sub(r"\{([\w.-]+)\}", lambda m: assets[m[1]], html)
         (out / page).write_text(with_preloads(html, out), encoding="utf-8")
-    for path, question in source["first_questions"].items():
-        source["pages"][path] = with_question(source["pages"][path], question, out)
-    routes = [route(path, page, ASK_FIRST) for path, page in source["pages"].items()]
-    routes += [route(f"/assets/{name}", f"assets/{name}", FOR_EVER) for name in files]
+    for path, url in source["api_preloads"].items():
+        source["pages"][path] = with_api_preload(source["pages"][path], url, out)
+    routes = [route(path, page, CACHE_REVALIDATE) for path, page in source["pages"].items()]
+    routes += [route(f"/assets/{name}", f"assets/{name}", CACHE_IMMUTABLE) for name in files]
     (out / "routes.json").write_text(json.dumps({"headers": source["headers"], "routes": routes}, indent=1) + "\n")
 
 

@@ -24,10 +24,10 @@ namespace {
 
 constexpr base::DurationMs kQueryMs = 30'000;
 constexpr base::DurationMs kEndMs = 60'000;
-constexpr base::DurationMs kTellEveryMs = 10'000;  // where no line can be redrawn
-constexpr int64_t kLeadUs = 20'000;                // before the first start, to be on time
+constexpr base::DurationMs kTellEveryMs = 10'000;  // When the output is not a terminal.
+constexpr int64_t kLeadUs = 20'000;  // Delay that lets the first order start on time.
 
-// Everyday prices, so that no order is looked at for its amount.
+// Selects moderately priced books, so that no order goes to manual review for its amount.
 constexpr postgres::Statement kEverydayBooks{
     "SELECT book_id, free FROM inventory.published_stock "
     "JOIN catalogue.published_books USING (book_id) "
@@ -70,7 +70,7 @@ class Bench {
     ends_.stop();
     judge_ends();
     cli::wait_for_rest(pool_, base::Deadline::after(clock_, kEndMs))
-        .IgnoreError();  // audited below
+        .IgnoreError();  // The audit reports any unfinished orders.
     BOOKSTORE_ASSIGN_OR_RETURN(
         report_.audit, cli::audit(pool_, base::Deadline::after(clock_, kQueryMs), promised_));
     if (options_.check_causality || !options_.timelines.empty()) {
@@ -94,12 +94,12 @@ class Bench {
     return orchestrators;
   }
 
-  // Everyday books, with twice the copies that their share of the orders needs: those that have
-  // fewer get more the way an import gives them.
+  // Returns the ids of the books to order. Restocks, through an import, each book that has fewer
+  // free copies than twice its share of the orders plus 100.
   absl::StatusOr<std::vector<std::string>> provide_stock() {
     const base::Deadline deadline = base::Deadline::after(clock_, kQueryMs);
     BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool_.query(kEverydayBooks, {}, deadline));
-    if (rows.empty()) return absl::FailedPreconditionError("no book costs 5 to 25 of its currency");
+    if (rows.empty()) return absl::FailedPreconditionError("no book has a price between 5 and 25; import a catalogue first");
     std::vector<std::string> all;
     for (const postgres::Row row : rows) all.push_back(row.text("book_id"));
     const size_t orders = Schedule{options_.rate_per_s,
@@ -124,7 +124,7 @@ class Bench {
       BOOKSTORE_RETURN_IF_ERROR(
           catalogue::import_books(books, {.recount = true}, pool_, deadline).status());
       console_.line("restocked " + std::to_string(books.size()) + " books by " +
-                    std::to_string(wanted) + " copies each, as an import does");
+                    std::to_string(wanted) + " copies each");
     }
     return all;
   }
@@ -172,7 +172,7 @@ class Bench {
   }
 
   Stretch& second_of(int64_t at_us) {
-    // An end is timed by the database's clock, which may be a little behind ours.
+    // Outcomes are timed by the database's clock, which may lag slightly behind ours.
     return report_.seconds.at(
         static_cast<size_t>(std::max<int64_t>(0, at_us - start_us_) / 1'000'000));
   }
@@ -218,9 +218,9 @@ class Bench {
   postgres::Pool pool_;
   OrderEnds ends_;
   std::vector<std::string> book_ids_;
-  std::vector<std::string> promised_;  // every 202, the warm-up's too
+  std::vector<std::string> promised_;  // Orders that got a 202, including the warm-up.
   std::unordered_map<std::string, int64_t> intended_us_;
-  int64_t start_us_ = 0;  // of the load
+  int64_t start_us_ = 0;  // Start of the current load.
   base::DurationMs told_ms_ = 0;
   BenchReport report_;
 };
@@ -238,11 +238,11 @@ absl::StatusOr<std::unique_ptr<BenchedPlatform>> BenchedPlatform::open(const Ben
 absl::Status BenchedPlatform::start_own(const BenchOptions& options) {
   if (options.model.empty())
     return absl::FailedPreconditionError(
-        "a platform of its own needs --model DIR; './bookstore bench' gives it");
+        "a temporary platform needs --model DIR; './bookstore bench' passes it");
   BOOKSTORE_ASSIGN_OR_RETURN(const auto port, platform::choose_free_ports({{"http", 0}}, random_));
   std::string folder = "/tmp/bookstore-bench-XXXXXX";
-  if (mkdtemp(folder.data()) == nullptr) return absl::UnavailableError("cannot make " + folder);
-  chmod(folder.c_str(), 0755);  // the database's user must get through
+  if (mkdtemp(folder.data()) == nullptr) return absl::UnavailableError("cannot create " + folder);
+  chmod(folder.c_str(), 0755);  // The PostgreSQL user must be able to traverse it.
   state_ = folder;
   own_.emplace(platform::PlatformOptions{.state = folder,
                                          .http_port = port.at("http"),

@@ -16,30 +16,35 @@
 
 namespace bookstore::bench {
 
+// Options shared by `bench checkout`, `bench overload` and `bench outage`.
 struct BenchOptions {
-  std::filesystem::path state;  // of the platform to measure; empty: one of its own
+  std::filesystem::path state;  // State folder of the platform. Empty starts a temporary one.
   double rate_per_s = 100;
   int64_t load_s = 30;
   int64_t warm_up_s = 3;
-  Flood flood = {};                        // within load_s
-  std::vector<std::string> orchestrators;  // URLs of orchestrators; empty: all of the platform
+  Flood flood = {};  // Lies within `load_s`.
+  std::vector<std::string> orchestrators;  // URLs. Empty means all orchestrators.
   uint64_t seed = 1;
   int64_t connections_max = 1'000;
-  std::filesystem::path model;  // for a platform of its own
+  std::filesystem::path model;  // Only for a temporary platform.
   bool own_model = false;
   bool as_json = false;
   bool check_causality = false;
-  std::filesystem::path timelines;  // a ShiViz log of every order; implies the check
+  std::filesystem::path timelines;  // ShiViz log to write. Implies `check_causality`.
 };
 
-// The platform that is measured: that of `options.state`, or one that lives as long as this.
+// The platform under test: the one running in `options.state`, or a temporary one that this object
+// starts and stops. Not thread-safe.
 class BenchedPlatform {
  public:
+  // Starts a temporary platform if `options.state` is empty, which requires `options.model`.
+  // `console` must outlive the result.
   static absl::StatusOr<std::unique_ptr<BenchedPlatform>> open(const BenchOptions& options,
                                                                terminal::Console& console);
   ~BenchedPlatform();
 
-  // Posts the orders and waits for their ends.
+  // Runs the warm-up and the measured load, waits for the orders' outcomes and audits the database.
+  // Returns Cancelled after a stop signal.
   absl::StatusOr<BenchReport> measure(const BenchOptions& options);
   platform::StateDir state() const { return platform::StateDir(state_); }
 
@@ -51,15 +56,15 @@ class BenchedPlatform {
   platform::StopSignal stop_;
   base::SystemRandom random_;
   std::filesystem::path state_;
-  std::optional<platform::Platform> own_;  // its folder goes with it
+  std::optional<platform::Platform> own_;  // Its state folder is deleted on destruction.
 };
 
-// One measurement.
+// Opens the platform under test and runs one measurement on it.
 absl::StatusOr<BenchReport> measure_checkout(const BenchOptions& options,
                                              terminal::Console& console);
 
-// `bench checkout`. 0: measured, every invariant holds; 1: it could not be done; 2: an invariant
-// is broken.
+// Runs `bench checkout`. Returns the exit code: 0 if all invariants hold, 1 on error, 2 if an
+// invariant is violated.
 int bench_checkout(const BenchOptions& options);
 
 }  // namespace bookstore::bench

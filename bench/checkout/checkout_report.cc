@@ -25,7 +25,7 @@ std::string ms(int64_t us) {
   return fixed(static_cast<double>(us) / 1'000.0, 1) + " ms";
 }
 
-// A service that was started anew in between counts from its start.
+// Returns the CPU time that `service` used during the run, or since its restart if it restarted.
 double cpu_ms(const BenchReport& report, const std::string& service) {
   const Reading::Service& after = report.after.services.at(service);
   const auto before = report.before.services.find(service);
@@ -33,7 +33,7 @@ double cpu_ms(const BenchReport& report, const std::string& service) {
   return static_cast<double>(after.cpu_ms - (same ? before->second.cpu_ms : 0));
 }
 
-// By how much a metric grew over the run, all services together.
+// Returns the increase of a counter during the run, summed over all services.
 double growth(const BenchReport& report, const std::string& name) {
   double sum = 0;
   for (const auto& [service, after] : report.after.services) {
@@ -44,7 +44,7 @@ double growth(const BenchReport& report, const std::string& name) {
   return sum;
 }
 
-// Calls served by method; long polls and questions about the index belong to no order.
+// Returns the number of calls served during the run, keyed by "service.Method".
 std::map<std::string, double> calls(const BenchReport& report) {
   std::map<std::string, double> by_method;
   for (const auto& [service, after] : report.after.services) {
@@ -62,6 +62,7 @@ std::map<std::string, double> calls(const BenchReport& report) {
   return by_method;
 }
 
+// Returns true for long polls and index status calls, which are not made on behalf of an order.
 bool about_no_order(const std::string& method) {
   return method.ends_with(".IndexStatus") || method.ends_with(".Status");
 }
@@ -85,7 +86,7 @@ std::vector<terminal::Cell> quantile_row(const std::string& name,
 json::Array each_second(const BenchReport& report) {
   json::Array seconds;
   for (const Stretch& second : report.seconds) {
-    seconds.push_back(json::Object{{"due", second.due},
+    seconds.push_back(json::Object{{"scheduled", second.due},
                                    {"accepted", quantiles(second.accepted)},
                                    {"completed", second.completed}});
   }
@@ -107,11 +108,11 @@ void tell_processes(const BenchReport& report, terminal::Console& console) {
          {terminal::format_bytes(service.memory_bytes)}});
   }
   rows.push_back(
-      {{"together", terminal::Colour::kBold},
+      {{"total", terminal::Colour::kBold},
        {fixed(total_ms / 1'000.0, 2) + " s"},
        {fixed(total_ms / static_cast<double>(std::max<uint64_t>(1, report.accepted)), 3) + " ms"},
        {""}});
-  console.table({"process", "CPU", "CPU an order", "memory (PSS)"}, rows);
+  console.table({"process", "CPU", "CPU per order", "memory (PSS)"}, rows);
 }
 
 void tell_costs(const BenchReport& report, terminal::Console& console) {
@@ -119,11 +120,11 @@ void tell_costs(const BenchReport& report, terminal::Console& console) {
   for (const auto& [name, cost] : costs_per_order(report)) {
     const bool over = (name == "database commits" && cost > kCommitsMax) ||
                       (name == "RPCs" && cost > kRpcsMax) ||
-                      (name.starts_with("RPCs of clean-up") && cost > kCleanUpRpcsMax);
+                      (name.starts_with("cleanup RPCs") && cost > kCleanUpRpcsMax);
     rows.push_back(
         {{name}, {fixed(cost, 2), over ? terminal::Colour::kRed : terminal::Colour::kPlain}});
   }
-  console.table({"cost an order", ""}, rows);
+  console.table({"cost per order", ""}, rows);
 }
 
 }  // namespace
@@ -137,20 +138,20 @@ std::map<std::string, double> costs_per_order(const BenchReport& report) {
     return static_cast<double>(to - from) / orders;
   };
   costs["database commits"] = per_order(before.commits, after.commits);
-  costs["database transactions, with those that read"] =
+  costs["database transactions, including read-only"] =
       per_order(before.transactions, after.transactions);
-  costs["fsyncs of PostgreSQL"] = per_order(before.syncs, after.syncs);
-  costs["fsyncs of the executor's log"] =
+  costs["PostgreSQL fsyncs"] = per_order(before.syncs, after.syncs);
+  costs["executor WAL fsyncs"] =
       growth(report, "bookstore_executor_log_batches_total") / orders;
-  costs["kB of PostgreSQL's log"] = per_order(before.wal_bytes, after.wal_bytes) / 1'000.0;
+  costs["PostgreSQL WAL, kB"] = per_order(before.wal_bytes, after.wal_bytes) / 1'000.0;
   double rpcs = 0, others = 0, clean_up = 0;
   for (const auto& [method, count] : calls(report)) {
     (about_no_order(method) ? others : rpcs) += count;
     if (method.ends_with(".Seal") || method.ends_with(".Clear")) clean_up += count;
   }
   costs["RPCs"] = rpcs / orders;
-  costs["RPCs about no order (long polls)"] = others / orders;
-  costs["RPCs of clean-up, at each checker for 10 orders"] = 10 * clean_up / kCheckers / orders;
+  costs["background RPCs (long polls)"] = others / orders;
+  costs["cleanup RPCs per checker and 10 orders"] = 10 * clean_up / kCheckers / orders;
   return costs;
 }
 
@@ -162,29 +163,29 @@ double cpu_ms_per_order(const BenchReport& report) {
 }
 
 std::string verdict(const BenchReport& report) {
-  return report.audit.ok() ? "every invariant holds" : "BROKEN: " + report.audit.to_string();
+  return report.audit.ok() ? "all invariants hold" : "INVARIANT VIOLATED: " + report.audit.to_string();
 }
 
 void tell(const BenchReport& report, terminal::Console& console) {
   console.table(
-      {"from the intended start", "p50", "p90", "p99", "p99.9", "max"},
-      {quantile_row("to the answer", report.post), quantile_row("to the end", report.completion),
-       quantile_row("a sync of its disk", report.syncs)});
+      {"latency from scheduled start", "p50", "p90", "p99", "p99.9", "max"},
+      {quantile_row("until response", report.post), quantile_row("until outcome", report.completion),
+       quantile_row("disk fdatasync", report.syncs)});
   std::vector<std::vector<terminal::Cell>> counts;
   for (const auto& [answer, count] : report.answers)
-    counts.push_back({{"answered " + answer}, {std::to_string(count)}});
+    counts.push_back({{"response " + answer}, {std::to_string(count)}});
   for (const auto& [end, count] : report.ends)
-    counts.push_back({{"ended " + end}, {std::to_string(count)}});
+    counts.push_back({{"outcome " + end}, {std::to_string(count)}});
   if (!report.never_ended.empty())
-    counts.push_back({{"accepted and never ended", terminal::Colour::kRed},
+    counts.push_back({{"accepted but unfinished", terminal::Colour::kRed},
                       {std::to_string(report.never_ended.size()), terminal::Colour::kRed}});
   console.table({"orders", ""}, counts);
   tell_processes(report, console);
   tell_costs(report, console);
   console.line(fixed(report.rate_per_s, 1) + "/s for " + fixed(report.load_s, 0) +
                " s: " + fixed(report.accepted_per_s(), 1) + "/s accepted, " +
-               fixed(report.completed_per_s(), 1) + "/s completed, the last " +
-               fixed(report.drain_s, 2) + " s after the last start; " +
+               fixed(report.completed_per_s(), 1) + "/s completed, drained in " +
+               fixed(report.drain_s, 2) + " s; " +
                std::to_string(report.connections) + " connections, " +
                std::to_string(report.books) + " books");
   if (report.causality) {
@@ -216,9 +217,9 @@ json::Object to_json(const BenchReport& report) {
           {"accepted_per_s", report.accepted_per_s()},
           {"completed_per_s", report.completed_per_s()},
           {"drain_s", report.drain_s},
-          {"answers", std::move(answers)},
-          {"ends", std::move(ends)},
-          {"never_ended", std::move(never_ended)},
+          {"responses", std::move(answers)},
+          {"outcomes", std::move(ends)},
+          {"unfinished", std::move(never_ended)},
           {"post", quantiles(report.post)},
           {"completion", quantiles(report.completion)},
           {"syncs", quantiles(report.syncs)},

@@ -16,7 +16,8 @@
 
 namespace bookstore::bench {
 
-// What `bench checkout` found out.
+// Results of one run of `bench checkout`, excluding the warm-up. Latencies are measured from each
+// order's scheduled start.
 struct BenchReport {
   double rate_per_s = 0;
   double load_s = 0;
@@ -25,25 +26,25 @@ struct BenchReport {
   size_t books = 0;
 
   uint64_t posted = 0;
-  uint64_t accepted = 0;                    // 202
-  uint64_t completed_in_time = 0;           // before the last intended start
-  std::map<std::string, uint64_t> answers;  // "202", "503 overloaded", "none" → how many
-  std::map<std::string, uint64_t> ends;     // "completed", "failed out_of_stock" → how many
-  LatencyHistogram post;                    // from the intended start to the answer
-  LatencyHistogram completion;              // from the intended start to the terminal row
-  LatencyHistogram syncs;                   // of the platform's disk, meanwhile
-  std::vector<Stretch> seconds;             // of the load, one by one
-  std::vector<std::string> never_ended;     // ids
-  double drain_s = 0;                       // from the last intended start to the last end
+  uint64_t accepted = 0;  // Responses with status 202.
+  uint64_t completed_in_time = 0;  // Completed before the load ended.
+  std::map<std::string, uint64_t> answers;  // Counts by "202", "503 overloaded", "none", ...
+  std::map<std::string, uint64_t> ends;  // Counts by "completed", "failed out_of_stock", ...
+  LatencyHistogram post;  // Latency until the HTTP response.
+  LatencyHistogram completion;  // Latency until the order's outcome.
+  LatencyHistogram syncs;  // fdatasync latency of the disk during the run.
+  std::vector<Stretch> seconds;  // One entry per second of load.
+  std::vector<std::string> never_ended;  // Ids of accepted orders without an outcome.
+  double drain_s = 0;  // From the end of the load to the last outcome.
 
   PlatformReading before, after;
   cli::AuditReport audit;
-  std::optional<cli::CausalityReport> causality;  // when it was asked for
+  std::optional<cli::CausalityReport> causality;  // Only if the check was requested.
 
   double accepted_per_s() const { return static_cast<double>(accepted) / load_s; }
   double completed_per_s() const { return static_cast<double>(completed_in_time) / load_s; }
-  // All that were accepted, in the time until the last of them had ended: of a platform that got
-  // more than it can do, what it does.
+  // Returns accepted orders per second, including the drain time. On a saturated platform this is
+  // its maximum throughput.
   double ended_per_s() const { return static_cast<double>(accepted) / (load_s + drain_s); }
   bool ok() const {
     return audit.ok() && never_ended.empty() && (!causality || causality->sound());
@@ -51,15 +52,16 @@ struct BenchReport {
   int exit_code() const { return ok() ? 0 : 2; }
 };
 
-// The cost of one accepted order, by name: database commits, calls, CPU, …
+// Returns resource use per accepted order (database commits, fsyncs, RPCs, ...), keyed by label.
 std::map<std::string, double> costs_per_order(const BenchReport& report);
 
-// Of all processes of the platform, for one accepted order.
+// Returns the CPU time of all platform processes per accepted order, excluding the load generator.
 double cpu_ms_per_order(const BenchReport& report);
 
-// What the audit found, as a line for people.
+// Returns the audit result as one line of text.
 std::string verdict(const BenchReport& report);
 
+// Prints the report as tables.
 void tell(const BenchReport& report, terminal::Console& console);
 json::Object to_json(const BenchReport& report);
 

@@ -24,19 +24,20 @@ constexpr int kPairs = 5;
 constexpr int kRefusals = 50;
 constexpr base::DurationMs kPatienceMs = 60'000;
 
-// Runs with all well and with suggestions dead, in turn, because the machine's speed changes.
+// Results of the runs with suggestions healthy and down. The runs alternate because the host's
+// speed drifts.
 struct Outage {
   std::vector<double> well_p99_ms, dead_p99_ms;
-  uint64_t posted = 0, accepted = 0;  // while it was dead, as the next one
-  double calls = 0;                   // that were really made to it, repeated ones too
+  uint64_t posted = 0, accepted = 0;  // While suggestions was down.
+  double calls = 0;  // Attempts actually sent to it, including retries.
   bool invariants_hold = true;
 
   double calls_a_request() const { return calls / static_cast<double>(posted); }
 };
 
-// Orders with a mistyped card, while fraud detection and suggestions hang.
+// Results for orders with a mistyped card while fraud detection and suggestions hang.
 struct EarlyEnd {
-  LatencyHistogram answers;  // from the POST on, so more than from the verdict on
+  LatencyHistogram answers;  // From the POST, so it includes the card check.
   double cancelled = 0, cancelled_at_servers = 0;
 };
 
@@ -60,10 +61,10 @@ double calls_to_suggestions(const BenchReport& report) {
     return growth(report.before, report.after, "orchestrator",
                   absl::StrCat("bookstore_rpc_", what, "_total{peer=\"suggestions\"}"));
   };
-  return counted("calls") - counted("refused_by_breaker") + counted("retries");
+  return counted("calls") - counted("rejected_by_breaker") + counted("retries");
 }
 
-// Stands still for as long as this lives.
+// Suspends a process with SIGSTOP for the lifetime of this object.
 class Frozen {
  public:
   explicit Frozen(pid_t pid) : pid_(pid) { kill(pid_, SIGSTOP); }
@@ -102,7 +103,7 @@ class OutageBench {
       BOOKSTORE_ASSIGN_OR_RETURN(const int64_t took_us, time_refusal_us());
       found.answers.record(took_us);
     }
-    // What is still missing after a second is missing in the figure.
+    // Cancellations that the servers have not counted within a second are not reported.
     wait_until(
         [&] {
           const auto after = read();
@@ -119,7 +120,7 @@ class OutageBench {
   }
 
  private:
-  // The supervisor starts another one, which is held before it listens.
+  // Kills suggestions and freezes the replacement that the supervisor starts, before it listens.
   absl::StatusOr<BenchReport> measure_without_suggestions(const BenchOptions& options) {
     BOOKSTORE_ASSIGN_OR_RETURN(const pid_t first, pid_of("suggestions", -1));
     kill(first, SIGKILL);
@@ -137,7 +138,7 @@ class OutageBench {
                  answer->body.find("\"degraded\":[]") != std::string::npos;
         },
         kPatienceMs, /*pause_ms=*/100);
-    return back ? absl::OkStatus() : absl::DeadlineExceededError("suggestions did not come back");
+    return back ? absl::OkStatus() : absl::DeadlineExceededError("suggestions did not recover in time");
   }
 
   absl::StatusOr<int64_t> time_refusal_us() {
@@ -150,7 +151,7 @@ class OutageBench {
     const int64_t began_us = steady_us();
     BOOKSTORE_ASSIGN_OR_RETURN(const http::Response answer, post(shopper, book));
     if (answer.status != 422)
-      return absl::UnknownError("a mistyped card was answered " + answer.body);
+      return absl::UnknownError("expected 422 for a mistyped card, got " + answer.body);
     return steady_us() - began_us;
   }
 
@@ -170,7 +171,7 @@ class OutageBench {
           return pid > 0 && pid != but_not;
         },
         kPatienceMs);
-    if (!runs) return absl::DeadlineExceededError(service + " does not run");
+    if (!runs) return absl::DeadlineExceededError(service + " is not running");
     return pid;
   }
 
@@ -193,28 +194,28 @@ class OutageBench {
 
 void tell(const Outage& outage, const EarlyEnd& early, terminal::Console& console) {
   console.line(
-      absl::StrFormat("suggestions dead: %d of %d accepted, %.2f calls a request to it; p99 %.1f "
-                      "ms beside %.1f ms when well (medians of %d runs)",
+      absl::StrFormat("suggestions down: %d of %d accepted, %.2f calls to it per request; p99 %.1f "
+                      "ms against a baseline of %.1f ms (medians of %d runs)",
                       outage.accepted, outage.posted, outage.calls_a_request(),
                       median(outage.dead_p99_ms), median(outage.well_p99_ms), kPairs));
   console.line(absl::StrFormat(
-      "a mistyped card while fraud and suggestions hang: refused %.1f ms after the POST, the "
-      "slowest of %d after %.1f ms; %.0f calls cancelled, %.0f counted so at their servers",
+      "mistyped card while fraud and suggestions hang: rejected in %.1f ms (median), slowest of "
+      "%d in %.1f ms; %.0f calls cancelled, %.0f cancellations counted by the servers",
       quantile_ms(early.answers, 0.5), kRefusals, quantile_ms(early.answers, 1), early.cancelled,
       early.cancelled_at_servers));
-  console.line(outage.invariants_hold ? "every invariant holds" : "BROKEN: an invariant");
+  console.line(outage.invariants_hold ? "all invariants hold" : "INVARIANT VIOLATED");
 }
 
 json::Object to_json(const Outage& outage, const EarlyEnd& early) {
   const auto array = [](const std::vector<double>& values) {
     return json::Array(values.begin(), values.end());
   };
-  return {{"suggestions_dead", json::Object{{"posted", outage.posted},
+  return {{"suggestions_down", json::Object{{"posted", outage.posted},
                                             {"accepted", outage.accepted},
-                                            {"calls_a_request", outage.calls_a_request()},
+                                            {"calls_per_request", outage.calls_a_request()},
                                             {"p99_ms", array(outage.dead_p99_ms)},
-                                            {"well_p99_ms", array(outage.well_p99_ms)}}},
-          {"early_end", json::Object{{"p50_ms", quantile_ms(early.answers, 0.5)},
+                                            {"baseline_p99_ms", array(outage.well_p99_ms)}}},
+          {"early_rejection", json::Object{{"p50_ms", quantile_ms(early.answers, 0.5)},
                                      {"max_ms", quantile_ms(early.answers, 1)},
                                      {"cancelled", early.cancelled},
                                      {"cancelled_at_servers", early.cancelled_at_servers}}},
@@ -226,12 +227,12 @@ absl::StatusOr<std::pair<Outage, EarlyEnd>> measure(BenchOptions options,
   BOOKSTORE_ASSIGN_OR_RETURN(const auto benched, BenchedPlatform::open(options, console));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto endpoints, platform::running_endpoints(benched->state()));
   OutageBench bench(*benched, endpoints);
-  BOOKSTORE_RETURN_IF_ERROR(benched->measure(options).status());  // caches fill
-  options.warm_up_s = 0;  // the first shoppers count, who find out that it is dead
+  BOOKSTORE_RETURN_IF_ERROR(benched->measure(options).status());  // Warms up the caches.
+  options.warm_up_s = 0;  // Include the first orders, which are the ones that detect the outage.
   Outage outage;
   for (int pair = 1; pair <= kPairs; ++pair) {
     BOOKSTORE_RETURN_IF_ERROR(bench.add_pair(options, outage));
-    console.line(absl::StrFormat("%d of %d: p99 %.1f ms when well, %.1f ms with suggestions dead",
+    console.line(absl::StrFormat("%d of %d: p99 %.1f ms healthy, %.1f ms with suggestions down",
                                  pair, kPairs, outage.well_p99_ms.back(),
                                  outage.dead_p99_ms.back()));
   }

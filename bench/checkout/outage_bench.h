@@ -4,8 +4,8 @@
 
 namespace bookstore::bench {
 
-// `bench outage`: what shoppers pay for a service that is dead or hangs, on a platform of its own.
-// Exit codes as bench_checkout().
+// Runs `bench outage`, which measures checkout latency on a temporary platform while a service is
+// down or hangs. Returns the same exit codes as bench_checkout().
 int bench_outage(const BenchOptions& options);
 
 }  // namespace bookstore::bench

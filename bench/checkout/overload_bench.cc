@@ -12,21 +12,21 @@
 namespace bookstore::bench {
 namespace {
 
-constexpr double kUsualShare = 0.7;  // of the peak
+constexpr double kUsualShare = 0.7;  // Fraction of the peak throughput.
 constexpr double kFloodShare = 5;
 
 constexpr double kFirstRatePerS = 150;
 constexpr double kRateGrowth = 1.25;
 constexpr int kRatesMax = 20;
 constexpr int64_t kEachRateS = 5;
-constexpr double kKeepsUpShare = 0.85;  // of what is offered
+constexpr double kKeepsUpShare = 0.85;  // Saturated below this fraction of the offered load.
 
-constexpr std::array kStretchNames = {"before", "flood", "after"};
+constexpr std::array kStretchNames = {"baseline", "overload", "recovery"};
 
 struct Overload {
   double peak_per_s = 0;
   size_t stretch_s = 0;
-  BenchReport load;  // three stretches
+  BenchReport load;  // Covers all three phases.
 
   std::span<const Stretch> seconds(size_t stretch) const {
     return std::span(load.seconds).subspan(stretch * stretch_s, stretch_s);
@@ -42,7 +42,7 @@ struct Overload {
   }
 };
 
-// More and more is offered, until the platform no longer keeps up.
+// Raises the offered load until the platform saturates, and returns the highest goodput.
 absl::StatusOr<double> find_peak_per_s(BenchedPlatform& benched, BenchOptions options,
                                        terminal::Console& console) {
   options.rate_per_s = kFirstRatePerS;
@@ -51,16 +51,16 @@ absl::StatusOr<double> find_peak_per_s(BenchedPlatform& benched, BenchOptions op
   double peak_per_s = 0;
   for (int tried = 0; tried < kRatesMax; ++tried, options.rate_per_s *= kRateGrowth) {
     BOOKSTORE_ASSIGN_OR_RETURN(const BenchReport report, benched.measure(options));
-    // In the first second the lines fill.
+    // Skips the first second, in which the queues fill.
     const double completed_per_s =
         static_cast<double>(joined(std::span(report.seconds).subspan(1)).completed) /
         (kEachRateS - 1);
-    console.line(absl::StrCat("looking for the peak: ", std::lround(options.rate_per_s),
+    console.line(absl::StrCat("finding the peak: ", std::lround(options.rate_per_s),
                               "/s offered, ", std::lround(completed_per_s), "/s completed"));
     peak_per_s = std::max(peak_per_s, completed_per_s);
     if (completed_per_s < kKeepsUpShare * options.rate_per_s) break;
   }
-  if (peak_per_s == 0) return absl::UnavailableError("the platform completes no orders");
+  if (peak_per_s == 0) return absl::UnavailableError("the platform completed no orders");
   return peak_per_s;
 }
 
@@ -75,7 +75,7 @@ absl::StatusOr<Overload> measure(BenchOptions options, terminal::Console& consol
   options.load_s *= std::ssize(kStretchNames);
   BOOKSTORE_ASSIGN_OR_RETURN(found.load, benched->measure(options));
   if (found.stretch(0).accepted.count() == 0)
-    return absl::UnavailableError("the platform accepted no orders before the flood");
+    return absl::UnavailableError("the platform accepted no orders in the baseline phase");
   return found;
 }
 
@@ -92,14 +92,14 @@ void tell(const Overload& found, terminal::Console& console) {
                     rate(stretch.completed),
                     {absl::StrCat(std::lround(stretch.p99_ms()), " ms")}});
   }
-  console.table({"", "offered", "accepted", "completed", "p99 of the accepted"}, rows);
-  console.line(absl::StrCat("in the flood: ", std::lround(100 * found.share_of_peak()),
+  console.table({"", "offered", "accepted", "completed", "p99 of accepted orders"}, rows);
+  console.line(absl::StrCat("goodput under overload: ", std::lround(100 * found.share_of_peak()),
                             " % of the peak of ", std::lround(found.peak_per_s),
-                            "/s completed, p99 ", std::round(100 * found.p99_ratio()) / 100,
-                            " times as long as before"));
+                            "/s; p99 is ", std::round(100 * found.p99_ratio()) / 100,
+                            " times the baseline"));
   const auto normal_after_s = found.normal_after_s();
-  console.line(normal_after_s ? absl::StrCat("normal again ", *normal_after_s, " s after it")
-                              : absl::StrCat("not normal again within ", found.stretch_s, " s"));
+  console.line(normal_after_s ? absl::StrCat("recovered ", *normal_after_s, " s after the overload")
+                              : absl::StrCat("not recovered within ", found.stretch_s, " s"));
   console.line(verdict(found.load));
 }
 
@@ -108,7 +108,7 @@ json::Object to_json(const Overload& found) {
   return {{"peak_per_s", found.peak_per_s},
           {"share_of_peak", found.share_of_peak()},
           {"p99_ratio", found.p99_ratio()},
-          {"normal_after_s", normal_after_s ? json::Value(*normal_after_s) : json::Value()},
+          {"recovery_s", normal_after_s ? json::Value(*normal_after_s) : json::Value()},
           {"load", to_json(found.load)}};
 }
 

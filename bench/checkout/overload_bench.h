@@ -4,9 +4,9 @@
 
 namespace bookstore::bench {
 
-// `bench overload`: finds how many orders a second the platform completes at best, then offers 70 %
-// of that, five times that, and 70 % again, `options.load_s` each and without a pause. Exit codes
-// as bench_checkout's.
+// Runs `bench overload`. Finds the platform's peak throughput, then offers 70 %, 500 % and 70 % of
+// it in three consecutive phases of `options.load_s` seconds each. Returns the same exit codes as
+// bench_checkout().
 int bench_overload(const BenchOptions& options);
 
 }  // namespace bookstore::bench

@@ -75,7 +75,8 @@ int64_t BenchedService::cpu_us() const {
   std::ifstream stat(absl::StrCat("/proc/", child_.pid, "/stat"));
   std::string text;
   std::getline(stat, text);
-  // After the name in parentheses: field 3 is the state, 14 and 15 are utime and stime.
+  // The fields after the parenthesised name start at field 3. Fields 14 and 15 are utime and stime;
+  // see proc(5).
   std::istringstream fields(text.substr(std::min(text.size(), text.rfind(')') + 2)));
   std::string skipped;
   for (int field = 3; field < 14; ++field) fields >> skipped;
@@ -90,7 +91,7 @@ absl::Status stay_on_core(int core) {
   CPU_ZERO(&cores);
   CPU_SET(core, &cores);
   if (sched_setaffinity(0, sizeof cores, &cores) == 0) return absl::OkStatus();
-  return absl::FailedPreconditionError(absl::StrCat("core ", core, " is not ours to use"));
+  return absl::FailedPreconditionError(absl::StrCat("core ", core, " is not available to this process"));
 }
 
 int usable_cores() {

@@ -12,20 +12,21 @@
 
 namespace bookstore::bench {
 
-// The service has a core of its own, so that its cost is not the load's.
+// The service and the load generator run on separate cores, so that their CPU use does not mix.
 inline constexpr int kServiceCore = 0;
 inline constexpr int kOwnCore = 1;
 
-// One service process alone, on one core, for measuring it. Ends with its owner. One thread.
+// Runs one service as a subprocess pinned to one core, for `bench verification` and `bench fraud`.
+// The destructor kills the process. Not thread-safe.
 class BenchedService {
  public:
   struct Config {
-    std::string binary;                  // beside ours
-    std::vector<std::string> arguments;  // besides its addresses
+    std::string binary;  // File name in the folder of this binary.
+    std::vector<std::string> arguments;  // Added to the listen address options.
     std::vector<std::string> environment;
     int core = 0;
   };
-  // Returns when it says that it is ready.
+  // Starts the service and waits until /readyz succeeds. Returns DeadlineExceeded after 10 s.
   static absl::StatusOr<std::unique_ptr<BenchedService>> start(const Config& config,
                                                                const base::Clock& clock,
                                                                base::Random& random);
@@ -33,8 +34,9 @@ class BenchedService {
   BenchedService(const BenchedService&) = delete;
   BenchedService& operator=(const BenchedService&) = delete;
 
+  // Returns the gRPC address as "host:port".
   const std::string& address() const { return address_; }
-  // Processor time that it used so far, in user mode and in the kernel for it.
+  // Returns the user and system CPU time that the service has used so far.
   int64_t cpu_us() const;
 
  private:
@@ -45,9 +47,10 @@ class BenchedService {
   const std::string address_;
 };
 
-// This process and the threads it starts from now on run on this core alone.
+// Pins the calling thread, and the threads that it starts afterwards, to `core`. Returns
+// FailedPrecondition if that core is not available.
 absl::Status stay_on_core(int core);
-// How many cores this process may use.
+// Returns the number of cores that the calling thread may run on.
 int usable_cores();
 
 }  // namespace bookstore::bench

@@ -36,7 +36,7 @@ using Clock = std::chrono::steady_clock;
 
 constexpr base::DurationMs kCallMs = 5'000;
 constexpr base::DurationMs kMigrateMs = 60'000;
-constexpr uint64_t kShoppers = 20'000;  // that come back
+constexpr uint64_t kShoppers = 20'000;  // Returning shoppers.
 constexpr uint64_t kNetworks = 4'000;
 
 struct Report {
@@ -46,8 +46,8 @@ struct Report {
   double scored_per_s = 0, core_share = 0;
 };
 
-// Starts an order at each of its moments, whatever became of those before it, and times its two
-// calls from when they were meant to start.
+// Open-loop load of Init and ScoreOrder calls. Init latency is measured from the order's scheduled
+// start, ScoreOrder latency from when the call is sent.
 class Load {
  public:
   Load(rpc::Client& client, const base::Clock& clock, base::Random& random)
@@ -67,7 +67,7 @@ class Load {
     ended_.wait(lock, [this] { return running_ == 0; });
   }
 
-  Report report;  // while nothing runs
+  Report report;  // Access only while run() is not in progress.
 
  private:
   struct Order {
@@ -103,7 +103,7 @@ class Load {
     request.mutable_amount()->set_currency("EUR");
     request.mutable_amount()->set_minor(static_cast<int64_t>(500 + random_.below(9'000)));
     request.add_lines()->set_quantity(1);
-    // HMACs, as far as anybody can tell.
+    // Stand-ins for HMACs; the service treats them as opaque bytes.
     std::string bytes(32, '\0');
     const uint64_t card = (shopper + 1) * 0x9e3779b97f4a7c15;
     std::memcpy(bytes.data(), &card, sizeof card);
@@ -154,7 +154,7 @@ class Load {
   const base::Clock& clock_;
   base::Random& random_;
   std::atomic<uint64_t> orders_{0};
-  std::mutex mutex_;  // guards running_ and report
+  std::mutex mutex_;  // Guards `running_` and `report`.
   std::condition_variable ended_;
   int64_t running_ = 0;
 };
@@ -184,7 +184,7 @@ absl::StatusOr<Report> measure(const BenchFraudOptions& options, const std::stri
   if (!service.ok()) return service.status();
   rpc::Client client({"fraud", {(*service)->address()}}, clock, random);
   Load load(client, clock, random);
-  load.run(options.rate_per_s, std::chrono::seconds(1));  // warms up
+  load.run(options.rate_per_s, std::chrono::seconds(1));  // Warm-up.
   load.report = Report();
   const int64_t cpu_before_us = (*service)->cpu_us();
   const auto start = Clock::now();
@@ -225,14 +225,14 @@ void tell(const Report& report, bool as_json, terminal::Console& console) {
     return milliseconds(times.quantile_us(0.5)) + ", " + milliseconds(times.quantile_us(0.99)) +
            ", " + milliseconds(times.quantile_us(0.999));
   };
-  console.table({"what", "figure"},
-                {{{"orders scored a second"}, {absl::StrFormat("%.0f", report.scored_per_s)}},
+  console.table({"metric", "value"},
+                {{{"orders scored per second"}, {absl::StrFormat("%.0f", report.scored_per_s)}},
                  {{"ScoreOrder p50, p99, p99.9"}, {quantiles(report.score)}},
-                 {{"Init p50, p99, p99.9, from its moment"}, {quantiles(report.init)}},
-                 {{"of its core"}, {absl::StrFormat("%.0f %%", report.core_share * 100)}},
+                 {{"Init p50, p99, p99.9, from scheduled start"}, {quantiles(report.init)}},
+                 {{"core utilisation"}, {absl::StrFormat("%.0f %%", report.core_share * 100)}},
                  {{"attempts stored"}, {std::to_string(report.stored)}},
-                 {{"scored without the history"}, {std::to_string(report.degraded)}},
-                 {{"orders that failed"}, {std::to_string(report.failures)}}});
+                 {{"scored with degraded counters"}, {std::to_string(report.degraded)}},
+                 {{"failed orders"}, {std::to_string(report.failures)}}});
 }
 
 }  // namespace

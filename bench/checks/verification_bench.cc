@@ -30,10 +30,10 @@ namespace verification = contracts::verification;
 using Clock = std::chrono::steady_clock;
 
 constexpr base::DurationMs kCallMs = 5'000;
-constexpr int kBatch = 200;      // checks between two looks at the clock
-constexpr int kBatches = 5'000;  // a million checks
+constexpr int kBatch = 200;  // Checks between two clock reads.
+constexpr int kBatches = 5'000;  // One million checks in total.
 
-// Nanoseconds of one call, the median of batches.
+// Returns the nanoseconds per call of `work`, as the median over all batches.
 template <class Work>
 double median_ns(Work work) {
   std::vector<double> batches;
@@ -62,7 +62,7 @@ double card_check_ns(base::WallMs now_ms) {
                                                    now_ms)
                   .errors.size();
   });
-  BOOKSTORE_CHECK(errors == 0, "the cards of the bench are good ones");
+  BOOKSTORE_CHECK(errors == 0, "a benchmark card failed validation");
   return ns;
 }
 
@@ -78,18 +78,18 @@ double billing_check_ns() {
                   .size();
     errors += transaction_verification::check_customer("Ada Lovelace", "ada@example.com").size();
   });
-  BOOKSTORE_CHECK(errors == 0, "the address of the bench is a good one");
+  BOOKSTORE_CHECK(errors == 0, "the benchmark address failed validation");
   return ns;
 }
 
-// Orders one after the other: Init, the billing check, the card check.
+// Closed-loop load. Each order calls Init, CheckBilling and CheckCard in sequence.
 class Load {
  public:
-  // `name` begins the ids of its orders.
+  // `name` is the prefix of the order ids.
   Load(rpc::Client& client, const base::Clock& clock, std::string name)
       : client_(client), clock_(clock), name_(std::move(name)) {}
 
-  // Keeps `in_flight` orders going for so long; returns when the last has ended.
+  // Keeps `in_flight` orders in flight for `duration`, then waits for them to finish.
   void run(int64_t in_flight, std::chrono::milliseconds duration) {
     until_ = Clock::now() + duration;
     running_ = in_flight;
@@ -164,7 +164,7 @@ class Load {
   const std::string name_;
   Clock::time_point until_;
   std::atomic<uint64_t> orders_{0}, calls_{0}, failures_{0};
-  std::mutex mutex_;  // guards running_
+  std::mutex mutex_;  // Guards `running_`.
   std::condition_variable ended_;
   int64_t running_ = 0;
 };
@@ -190,7 +190,7 @@ absl::StatusOr<Report> measure(const BenchVerificationOptions& options) {
                                                     .core = kServiceCore},
                                                    clock, random));
   rpc::Client client({"verification", {service->address()}}, clock, random);
-  Load(client, clock, "warm_").run(options.in_flight, std::chrono::milliseconds(500));  // warms up
+  Load(client, clock, "warm_").run(options.in_flight, std::chrono::milliseconds(500));  // Warm-up.
   Load load(client, clock, "ord_");
   const int64_t cpu_before_us = service->cpu_us();
   const auto start = Clock::now();
@@ -221,13 +221,13 @@ int bench_verification(const BenchVerificationOptions& options) {
                   .c_str());
   } else {
     console.table(
-        {"what", "figure"},
-        {{{"a card check, median"}, {absl::StrFormat("%.0f ns", report->card_ns)}},
-         {{"a billing check, median"}, {absl::StrFormat("%.0f ns", report->billing_ns)}},
-         {{"calls answered a second"}, {absl::StrFormat("%.0f", report->calls_per_s)}},
-         {{"of its core"}, {absl::StrFormat("%.0f %%", report->core_share * 100)}},
-         {{"calls a second of its core"}, {absl::StrFormat("%.0f", report->calls_per_core_s)}},
-         {{"calls that failed"}, {std::to_string(report->failures)}}});
+        {"metric", "value"},
+        {{{"card check, median"}, {absl::StrFormat("%.0f ns", report->card_ns)}},
+         {{"billing check, median"}, {absl::StrFormat("%.0f ns", report->billing_ns)}},
+         {{"calls per second"}, {absl::StrFormat("%.0f", report->calls_per_s)}},
+         {{"core utilisation"}, {absl::StrFormat("%.0f %%", report->core_share * 100)}},
+         {{"calls per CPU second"}, {absl::StrFormat("%.0f", report->calls_per_core_s)}},
+         {{"failed calls"}, {std::to_string(report->failures)}}});
   }
   return report->failures == 0 ? 0 : 2;
 }

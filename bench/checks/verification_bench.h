@@ -10,8 +10,9 @@ struct BenchVerificationOptions {
   bool as_json = false;
 };
 
-// `bench verification`: what one card check costs, and how many calls one service process on one
-// core answers over a real socket while this process loads it from another core.
+// Runs `bench verification`, which measures the CPU cost of the card and billing checks, and the
+// gRPC throughput of one service process on one core under closed-loop load from another core.
+// Returns the exit code: 0 on success, 1 on error, 2 if a call failed.
 int bench_verification(const BenchVerificationOptions& options);
 
 }  // namespace bookstore::bench

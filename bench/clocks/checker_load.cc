@@ -23,14 +23,14 @@ using causality::VectorClock;
 using std::chrono::milliseconds;
 
 constexpr base::DurationMs kCallMs = 5'000;
-constexpr size_t kListMax = 32;           // as the orchestrators' clean-up
-constexpr int64_t kUnderWayMax = 200;     // fewer than a service lets wait
-constexpr base::DurationMs kBurstMs = 2;  // orders that start together
+constexpr size_t kListMax = 32;  // Same as the orchestrator's cleanup.
+constexpr int64_t kUnderWayMax = 200;  // Below the queue limit of a service.
+constexpr base::DurationMs kBurstMs = 2;  // Orders due within this time start together.
 constexpr base::DurationMs kTickMs = 100;
-constexpr uint64_t kShoppers = 20'000;  // that come back
+constexpr uint64_t kShoppers = 20'000;  // Returning shoppers.
 constexpr uint64_t kNetworks = 4'000;
 
-// 32 bytes that are an HMAC as far as anybody can tell.
+// Returns 32 bytes that stand in for an HMAC.
 std::string some_hash(uint64_t of) {
   std::string bytes(32, '\0');
   of = (of + 1) * 0x9e3779b97f4a7c15;
@@ -78,7 +78,7 @@ void CheckerLoad::run(int64_t orders, double rate_per_s, const std::function<voi
       const std::lock_guard lock(mutex_);
       starting = std::min({due, orders, ended_ + kUnderWayMax}) - begun_;
       begun_ += std::max<int64_t>(0, starting);
-      // What does not fill a list any more.
+      // Flushes the last, partial batch.
       if (begun_ == orders && now_ms >= tick_ms) last = std::exchange(checked_, {});
       ended = ended_;
     }
@@ -111,7 +111,7 @@ void CheckerLoad::begin() {
   const base::Money total = {"EUR", static_cast<int64_t>(500 + random_.below(4'000))};
   const checkout::StepInput input{cart,           lines,           total, order->scope.order_id,
                                   order->attempt, clock_.wall_ms()};
-  // The quick checks go with Init; a million searches for suggestions are another measurement.
+  // Init includes the fast checks. The search for suggestions is not part of this benchmark.
   const auto then = [this, order](const auto& reply) {
     if (reply.ok()) return checked(order);
     failed(reply.status());
@@ -160,7 +160,7 @@ void CheckerLoad::seal(const List& list) {
            finals.push_back(*clock);
          }
          if (finals.size() == list.size()) return clear(list, finals);
-         failed(reply.ok() ? absl::InternalError("an order is not sealed") : reply.status());
+         failed(reply.ok() ? absl::InternalError("Seal did not seal every order of the batch") : reply.status());
          ended(list.size());
        });
 }
@@ -186,7 +186,7 @@ void CheckerLoad::ended(size_t orders) {
 }
 
 void CheckerLoad::failed(const absl::Status& status) {
-  if (++failures_ > 3) return;  // the first few tell what it is
+  if (++failures_ > 3) return;  // Logs only the first failures.
   telemetry::log(telemetry::Level::kError, "order_failed",
                  {{"service", std::string(name_of(kind_))}, {"error", base::describe(status)}});
 }

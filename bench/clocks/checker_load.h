@@ -17,20 +17,23 @@
 
 namespace bookstore::bench {
 
-// Orders as a checker has them, over gRPC: Init and a check each, Seal and Clear in lists, with the
-// messages of a checkout. Started at a steady rate, so many under way at once and no more.
+// Generates the gRPC traffic of checkouts for one checker (verification, fraud or suggestions), for
+// `bench checkers`: one Init per order, then Seal and Clear in batches. Orders start at a constant
+// rate, with a cap on the number in flight. Call run() once, from one thread.
 class CheckerLoad {
  public:
   enum class Kind { kVerification, kFraud, kSuggestions };
   static constexpr std::array kKinds = {Kind::kVerification, Kind::kFraud, Kind::kSuggestions};
   static std::string_view name_of(Kind kind);
 
-  // `client` is one of the service's; both outlive this.
+  // `client` must be connected to the service of `kind`. All references must outlive this object.
   CheckerLoad(Kind kind, rpc::Client& client, const base::Clock& clock, base::Random& random);
 
-  // Until so many orders are cleared. `tick` is called about every 100 ms, with how many are.
+  // Starts `orders` orders and returns when all have been cleared or have failed. Calls `tick`
+  // about every 100 ms with the number of finished orders.
   void run(int64_t orders, double rate_per_s, const std::function<void(int64_t)>& tick);
 
+  // Returns the number of failed calls.
   uint64_t failures() const { return failures_; }
 
  private:
@@ -55,8 +58,8 @@ class CheckerLoad {
   const base::Clock& clock_;
   base::Random& random_;
   std::atomic<uint64_t> failures_{0};
-  std::mutex mutex_;  // guards what follows
-  List checked_;      // and not sealed yet
+  std::mutex mutex_;  // Guards the members below.
+  List checked_;  // Checked but not yet sealed.
   int64_t begun_ = 0, ended_ = 0;
 };
 

@@ -28,13 +28,14 @@ constexpr base::DurationMs kReadEveryMs = 1'000;
 
 struct Row {
   std::string service;
-  std::vector<uint64_t> pss_bytes;  // of each tombstone time, the median of a reading a second
-  uint64_t pss_peak_bytes = 0;      // a stalled machine lets calls pile up for a moment
+  std::vector<uint64_t> pss_bytes;  // Median of the samples in each tombstone period.
+  uint64_t pss_peak_bytes = 0;  // Calls pile up briefly when the host stalls.
   double orders_per_s = 0;
   uint64_t failures = 0;
-  double tombstones = 0, orders_left = 0;  // at the end, as the service says
+  double tombstones = 0, orders_left = 0;  // From the service's metrics at the end.
 
-  // How far the values from the second tombstone time on are from their middle, as a fraction.
+  // Returns (max - min) / (max + min) of the PSS values, ignoring the first tombstone period.
+  // Returns 1 if there are fewer than three periods.
   double spread() const {
     if (pss_bytes.size() < 3) return 1;
     const auto [least, most] = std::minmax_element(pss_bytes.begin() + 1, pss_bytes.end());
@@ -55,7 +56,7 @@ class Checkers {
       : options_(options), console_(console) {}
 
   absl::StatusOr<std::vector<Row>> run() {
-    console_.line(absl::StrCat("starting a platform that remembers cleared orders for ",
+    console_.line(absl::StrCat("starting a platform with a tombstone period of ",
                                options_.tombstone_s, " s"));
     BOOKSTORE_ASSIGN_OR_RETURN(
         platform_,
@@ -114,9 +115,9 @@ class Checkers {
         const http::Response metrics,
         page.request("GET", "/metrics", {}, "", base::Deadline::after(clock_, kAnswerMs)));
     const MetricValues values = parse_metrics(metrics.body);
-    row.tombstones = sum_of(values, "bookstore_ledger_tombstones");
-    row.orders_left = sum_of(values, "bookstore_ledger_orders");
-    if (platform_->pid_of(name) != pid) return absl::AbortedError(name + " was started anew");
+    row.tombstones = sum_of(values, "bookstore_order_registry_tombstones");
+    row.orders_left = sum_of(values, "bookstore_order_registry_orders");
+    if (platform_->pid_of(name) != pid) return absl::AbortedError(name + " restarted during the run");
     return row;
   }
 
@@ -147,11 +148,11 @@ void tell(const std::vector<Row>& rows, int64_t orders, terminal::Console& conso
                      {absl::StrFormat("%.0f", row.orders_left)},
                      {std::to_string(row.failures)}});
   }
-  console.table({"service", "orders", "a second", "PSS from the second tombstone time on",
-                 "tombstones", "orders left", "calls that failed"},
+  console.table({"service", "orders", "orders/s", "steady-state PSS spread",
+                 "tombstones", "orders left", "failed calls"},
                 cells);
   for (const Row& row : rows)
-    console.line(absl::StrFormat("%s, MB in each tombstone time: %s; for a moment %.1f",
+    console.line(absl::StrFormat("%s, MiB per tombstone period: %s; peak %.1f",
                                  row.service, sizes(row),
                                  static_cast<double>(row.pss_peak_bytes) / (1 << 20)));
 }

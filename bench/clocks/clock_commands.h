@@ -8,7 +8,8 @@ class App;
 
 namespace bookstore::bench {
 
-// `bench clocks`, `bench clock-pairs` and `bench checkers`, with their options and help.
+// Adds the subcommands `clocks`, `clock-pairs` and `checkers` to `bench`. The subcommand that runs
+// stores its result in `*exit_code`.
 void add_clock_benches(CLI::App& bench, const std::shared_ptr<int>& exit_code);
 
 }  // namespace bookstore::bench

@@ -24,7 +24,7 @@ constexpr int64_t kWarmUpS = 3;
 
 struct Figures {
   double orders_per_s = 0;
-  double cpu_ms = 0;  // an order
+  double cpu_ms = 0;  // Per order.
 };
 struct Pair {
   Figures on, off;
@@ -32,14 +32,14 @@ struct Pair {
   double dearer() const { return on.cpu_ms / off.cpu_ms - 1; }
 };
 
-// How much one is above the other, and how far from it the true value may well be.
+// A relative difference and its uncertainty.
 struct Change {
   double mean = 0;
-  double error = 0;  // standard error, from the rounds' own spread
+  double error = 0;  // Standard error over the rounds.
 };
 
-// Whoever is measured second in a pair is faster, by more than clocks could ever cost. So the unit
-// is a round: two pairs, in which each was second once.
+// Returns the mean of `of` over all rounds. The second run of a pair is faster by more than the
+// clocks cost, so the sample unit is a round: two pairs with opposite order.
 Change change(const std::vector<Pair>& pairs, double (Pair::*of)() const) {
   std::vector<double> rounds;
   for (size_t i = 0; i + 1 < pairs.size(); i += 2) {
@@ -69,7 +69,7 @@ class Pairs {
       Pair pair;
       std::array<std::pair<const char*, Figures*>, 2> turns = {
           {{"BOOKSTORE_CLOCKS=on", &pair.on}, {"BOOKSTORE_CLOCKS=off", &pair.off}}};
-      // Each is first as often as the other, so that what changes with time hits both.
+      // Alternates the order, so that drift affects both settings equally.
       if (i % 2 == 1) std::swap(turns[0], turns[1]);
       for (const auto& [clocks, figures] : turns) {
         BOOKSTORE_ASSIGN_OR_RETURN(*figures, measure(clocks));
@@ -86,8 +86,8 @@ class Pairs {
   bool sound() const { return sound_; }
 
  private:
-  // Started anew each time, on the same data: two platforms side by side differ by more than clocks
-  // cost, for as long as they run.
+  // Restarts the same platform for every run. Two separate platforms would differ persistently by
+  // more than the clocks cost.
   absl::StatusOr<Figures> measure(const std::string& clocks) {
     BOOKSTORE_RETURN_IF_ERROR(platform_->up({clocks}));
     BenchOptions bench;
@@ -100,7 +100,7 @@ class Pairs {
     sound_ = sound_ && report.ok();
     if (report.accepted < report.posted) {
       console_.line(absl::StrCat(report.posted - report.accepted, " of ", report.posted,
-                                 " orders were refused"));
+                                 " orders were not accepted"));
     }
     BOOKSTORE_RETURN_IF_ERROR(platform_->down());
     return Figures{report.ended_per_s(), cpu_ms_per_order(report)};
@@ -136,17 +136,17 @@ int bench_clock_pairs(const BenchClockPairsOptions& options) {
                                   {"off_cpu_ms_per_order", pair.off.cpu_ms}});
     }
     std::puts(json::write(json::Object{{"pairs", std::move(rows)},
-                                       {"orders_per_s_lost", slower.mean},
-                                       {"orders_per_s_lost_error", slower.error},
-                                       {"cpu_gained", dearer.mean},
-                                       {"cpu_gained_error", dearer.error},
-                                       {"sound", run.sound()}})
+                                       {"throughput_overhead", slower.mean},
+                                       {"throughput_overhead_standard_error", slower.error},
+                                       {"cpu_overhead", dearer.mean},
+                                       {"cpu_overhead_standard_error", dearer.error},
+                                       {"invariants_hold", run.sound()}})
                   .c_str());
   } else {
-    console.table({"what clocks cost", "mean of the rounds (standard error)"},
-                  {{{"orders a second more without them"}, {percent(slower)}},
-                   {{"CPU an order more with them"}, {percent(dearer)}}});
-    if (!run.sound()) console.line("BROKEN: an invariant of the orders does not hold");
+    console.table({"vector clock overhead", "mean of the rounds (standard error)"},
+                  {{{"throughput gain with clocks off"}, {percent(slower)}},
+                   {{"extra CPU per order with clocks on"}, {percent(dearer)}}});
+    if (!run.sound()) console.line("INVARIANT VIOLATED in the orders of a run");
   }
   return run.sound() ? 0 : kBroken;
 }

@@ -22,17 +22,17 @@
 namespace bookstore::bench {
 namespace {
 
-constexpr int kRpcsPerOrder = 8;  // of a checkout, to its checkers and payment
+constexpr int kRpcsPerOrder = 8;  // Calls from a checkout to the checkers and payment.
 constexpr double kFlat = 0.02;
 
-// Of this thread, so that what else runs on the machine is not counted.
+// Returns the CPU time of this thread, which excludes other load on the host.
 double cpu_us() {
   timespec now{};
   clock_gettime(CLOCK_THREAD_CPUTIME_ID, &now);
   return static_cast<double>(now.tv_sec) * 1e6 + static_cast<double>(now.tv_nsec) / 1e3;
 }
 
-// A clock of an order that met many: two orchestrators, all services, three leaders.
+// Returns a large clock: two orchestrators, all services and three executor leaders.
 causality::VectorClock ten_hosts() {
   causality::VectorClock clock;
   for (const char* host :
@@ -48,7 +48,8 @@ struct Cost {
   size_t metadata_bytes = 0;
 };
 
-// All that a call costs in clocks on both sides: four events, two clocks written and read.
+// Returns the CPU time of the clock operations of one call, on client and server together: four
+// events, and two clocks encoded and decoded.
 double us_per_rpc(int64_t rpcs, const std::string& order_id, const causality::VectorClock& known) {
   std::optional<causality::Recorder> door, service;
   const double started_us = cpu_us();
@@ -59,17 +60,17 @@ double us_per_rpc(int64_t rpcs, const std::string& order_id, const causality::Ve
     }
     const auto called =
         rpc::decode_order(rpc::encode_order({order_id, {1, 0}, door->send("send CheckBilling")}));
-    BOOKSTORE_CHECK(called.has_value(), "a call does not read itself");
+    BOOKSTORE_CHECK(called.has_value(), "cannot decode the encoded call metadata");
     service->receive("recv CheckBilling", called->clock);
     const auto replied = causality::VectorClock::decode(
         rpc::encode_reply_clock(service->send("send CheckBilling reply"), called->clock));
-    BOOKSTORE_CHECK(replied.has_value(), "a clock does not read itself");
+    BOOKSTORE_CHECK(replied.has_value(), "cannot decode the encoded reply clock");
     door->receive("recv CheckBilling reply", *replied);
   }
   return (cpu_us() - started_us) / static_cast<double>(rpcs);
 }
 
-// The median of batches: a processor that others share is slow for moments.
+// Reports the median over batches, because a shared CPU has brief slowdowns.
 Cost measure_rpcs(int64_t rpcs, const std::string& order_id) {
   const causality::VectorClock known = ten_hosts();
   std::array<double, 21> batches{};
@@ -91,10 +92,11 @@ int64_t pss_kb() {
 }
 
 struct Memory {
-  std::vector<int64_t> pss_kb;  // after each tombstone time
+  std::vector<int64_t> pss_kb;  // Sampled after each tombstone period.
   size_t orders = 0, tombstones = 0;
   double us_per_order = 0;
-  // How far the values from the second tombstone time on are from their middle, as a fraction.
+  // Returns (max - min) / (max + min) of the PSS values, ignoring the first tombstone period.
+  // Returns 0 if there are fewer than three periods.
   double spread() const {
     if (pss_kb.size() < 3) return 0;
     const auto [least, most] = std::minmax_element(pss_kb.begin() + 1, pss_kb.end());
@@ -102,7 +104,7 @@ struct Memory {
   }
 };
 
-// Moves with the orders, so that an hour of them is measured in seconds.
+// A manually advanced clock, so that an hour of orders runs in seconds.
 class ClockOfOrders final : public base::Clock {
  public:
   base::WallMs wall_ms() const override { return 1'790'000'000'000 + passed_ms_; }
@@ -113,7 +115,7 @@ class ClockOfOrders final : public base::Clock {
   int64_t passed_ms_ = 0;
 };
 
-// Orders as a checker has them: Init, a check, Seal, Clear, each at its time.
+// Runs each order through the life cycle that it has in a checker: Init, one check, Seal, Clear.
 Memory measure_ledger(const BenchClocksOptions& options) {
   ClockOfOrders clock;
   base::SeededRandom random(1);
@@ -128,13 +130,13 @@ Memory measure_ledger(const BenchClocksOptions& options) {
     const std::string id = base::make_order_id(clock, random).value;
     {
       auto init = ledger.init(id, {1, 0}, clock.wall_ms());
-      BOOKSTORE_CHECK(init.ok(), "an Init is refused");
+      BOOKSTORE_CHECK(init.ok(), "the registry rejected an Init");
       init->recorder()->receive("recv Init", known);
       init->recorder()->send("send Init reply");
     }
     {
       auto work = ledger.begin(id, {1, 0});
-      BOOKSTORE_CHECK(work.ok(), "a check is refused");
+      BOOKSTORE_CHECK(work.ok(), "the registry rejected a check");
       work->recorder()->receive("recv ScoreOrder", known);
       work->recorder()->send("send ScoreOrder reply");
     }
@@ -163,21 +165,21 @@ int bench_clocks(const BenchClocksOptions& options) {
     json::Array pss;
     for (const int64_t kb : memory.pss_kb) pss.emplace_back(kb);
     std::puts(json::write(json::Object{{"us_per_rpc", cost.us_per_rpc},
-                                       {"metadata_bytes_of_ten_hosts", cost.metadata_bytes},
-                                       {"us_per_order_in_the_ledger", memory.us_per_order},
+                                       {"metadata_bytes_with_ten_hosts", cost.metadata_bytes},
+                                       {"registry_us_per_order", memory.us_per_order},
                                        {"pss_kb", std::move(pss)},
                                        {"spread", memory.spread()},
                                        {"flat", flat}})
                   .c_str());
     return flat ? 0 : 2;
   }
-  std::printf("clock work of a call, both sides  %.2f us of CPU\n", cost.us_per_rpc);
-  std::printf("metadata of a call, ten hosts     %zu bytes\n", cost.metadata_bytes);
-  std::printf("ledger, an order's whole life     %.2f us of CPU\n", memory.us_per_order);
-  std::printf("PSS after each tombstone time     ");
+  std::printf("clock cost per call, both sides    %.2f us of CPU\n", cost.us_per_rpc);
+  std::printf("metadata per call, ten hosts       %zu bytes\n", cost.metadata_bytes);
+  std::printf("registry cost per order            %.2f us of CPU\n", memory.us_per_order);
+  std::printf("PSS after each tombstone period    ");
   for (const int64_t kb : memory.pss_kb) std::printf("%lld ", static_cast<long long>(kb));
   std::printf(
-      "kB\nfrom the second one on            +-%.2f %%, %zu tombstones, %zu orders left: %s\n",
+      "kB\nsteady-state spread                +-%.2f %%, %zu tombstones, %zu orders left: %s\n",
       100 * memory.spread(), memory.tombstones, memory.orders, flat ? "flat" : "NOT FLAT");
   return flat ? 0 : 2;
 }

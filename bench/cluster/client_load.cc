@@ -29,14 +29,14 @@ class Load {
     for (const Client& client : clients_)
       all.insert(all.end(), client.took_us.begin(), client.took_us.end());
     if (all.empty())
-      return absl::DeadlineExceededError("no call was answered in the time measured");
+      return absl::DeadlineExceededError("no call completed during the measurement");
     const std::chrono::duration<double> measured = ends_ - counted_from_;
     return LoadFigures{static_cast<double>(all.size()) / measured.count(), quantile_ms(all, 0.5),
                        quantile_ms(all, 0.99), answers_};
   }
 
  private:
-  // Used by one call at a time.
+  // Needs no lock because a client has only one call in flight.
   struct Client {
     steady_clock::time_point asked;
     std::vector<int64_t> took_us;
@@ -78,7 +78,7 @@ class Load {
   std::latch left_;
   std::atomic<uint64_t> answers_{0};
   std::atomic<bool> failed_{false};
-  std::mutex mutex_;  // guards failure_ while clients run
+  std::mutex mutex_;  // Guards `failure_` while the clients run.
   absl::Status failure_;
 };
 

@@ -10,23 +10,26 @@
 
 namespace bookstore::bench {
 
+// Parameters of a closed-loop load.
 struct LoadShape {
   size_t clients = 1;
-  base::DurationMs warm_up_ms = 0;  // not counted
+  base::DurationMs warm_up_ms = 0;  // Excluded from the results.
   base::DurationMs measured_ms = 0;
 };
 
+// Throughput and latency percentiles of the measured period.
 struct LoadFigures {
   double per_s = 0;
   double p50_ms = 0, p99_ms = 0;
-  uint64_t answers = 0;  // of the warm-up too
+  uint64_t answers = 0;  // Includes the warm-up.
 };
 
-// One call of a client; `done` runs once, on any thread.
+// Starts one asynchronous call for `client`. Must call `done` exactly once, on any thread.
 using Ask = std::function<void(size_t client, std::function<void(const absl::Status&)> done)>;
 
-// Clients that ask again as soon as they are answered, as etcd's own benchmark does. The first call
-// that fails ends it: a figure with refusals in it says nothing.
+// Runs a closed-loop load for `bench cluster`: each client sends its next call as soon as the
+// previous one returns, as in etcd's own benchmark. Stops at the first failed call and returns its
+// error, because failures would distort the results.
 absl::StatusOr<LoadFigures> load(const LoadShape& shape, const Ask& ask);
 
 }  // namespace bookstore::bench

@@ -11,30 +11,33 @@
 
 namespace bookstore::bench {
 
-// Three members of one kind, each a process with its log on the disk, and the connections of
-// clients to whoever leads them. Killed and forgotten at the end.
+// A three-member cluster under test in `bench cluster`, with client connections to its leader. Each
+// member is a process with its log on disk. The destructor kills the members and deletes their
+// data.
 class Cluster {
  public:
   virtual ~Cluster() = default;
-  // One write; `done` hears that a majority has it on the disk. Any thread.
+  // Starts one write. Calls `done` with OK once a majority has stored it durably. Thread-safe.
   virtual void write(size_t client, std::function<void(const absl::Status&)> done) = 0;
-  // What all members have used of the processors so far.
+  // Returns the total CPU time that the members have used so far.
   virtual uint64_t cpu_ms() const = 0;
 };
 
+// Settings and dependencies for starting a cluster. The references must outlive the cluster.
 struct ClusterPlace {
-  std::string folder;      // in which each cluster makes one of its own
-  size_t connections = 1;  // which the clients share
+  std::string folder;  // Parent of the cluster's temporary folder.
+  size_t connections = 1;  // Shared by all clients.
   platform::StopSignal& stop;
   const base::Clock& clock;
   base::Random& random;
 };
 
-// Our order executors. A write is a Submit, and the answer that the order is accepted. Nothing is
-// executed: neither a database nor inventory nor payment is there.
+// Starts three order executors. A write is a Submit that returns ACCEPTED. Orders are not executed,
+// because there is no database, inventory or payment service.
 absl::StatusOr<std::unique_ptr<Cluster>> start_executors(const ClusterPlace& place);
 
-// etcd. A write is a put of as many bytes as a Submit has.
+// Starts three etcd members from the binary `program`. A write is a Put of the same size as a
+// Submit.
 absl::StatusOr<std::unique_ptr<Cluster>> start_etcd(const ClusterPlace& place,
                                                     const std::string& program);
 

@@ -18,7 +18,7 @@ struct Options {
   int rounds = 3;
   int seconds = 4;
   std::string folder = ".";
-  std::string etcd;  // the program
+  std::string etcd;  // Path of the binary. Empty skips the baseline.
   bool as_json = false;
 };
 
@@ -33,7 +33,7 @@ class Bench {
   absl::StatusOr<std::vector<ClusterRow>> run() {
     for (int round = 0; round < options_.rounds; ++round) {
       for (ClusterRow& row : rows_) {
-        // Neither is always the one after the other.
+        // Alternates which system runs first.
         if (round % 2 == 1) BOOKSTORE_RETURN_IF_ERROR(measure_etcd(row));
         BOOKSTORE_RETURN_IF_ERROR(measure(row.clients, row.ours, [&](const ClusterPlace& place) {
           return start_executors(place);
@@ -51,7 +51,7 @@ class Bench {
                    [&](const ClusterPlace& place) { return start_etcd(place, options_.etcd); });
   }
 
-  // On a new cluster each time: neither pays for what was written before.
+  // Starts a fresh cluster for every run, so that earlier writes do not affect it.
   template <class Start>
   absl::Status measure(size_t clients, std::vector<ClusterFigures>& figures, const Start& start) {
     tell_progress();
@@ -80,7 +80,7 @@ class Bench {
 
   const Options& options_;
   terminal::Console& console_;
-  platform::StopSignal stop_;  // before anything that has threads
+  platform::StopSignal stop_;  // Must be constructed before any thread starts.
   const base::SystemClock clock_;
   base::SystemRandom random_;
   const base::SteadyMs begun_ms_ = clock_.steady_ms();
@@ -99,62 +99,58 @@ int bench_cluster(const Options& options) {
   }
   print_table(*rows, console);
   if (options.etcd.empty())
-    console.line("etcd was not measured: it takes Go (https://go.dev/dl), or an etcd with --etcd");
+    console.line("etcd was not measured: install Go (https://go.dev/dl) or pass --etcd FILE");
   return 0;
 }
 
 constexpr char kFooter[] =
-    "Three processes of the order executor on this disk, each with its log and an fsync before it\n"
-    "answers; clients that submit an order, wait until it is accepted, and submit the next. In "
-    "the\n"
-    "figure: gRPC, the order in the logs of a majority, and its place in the queue. Not in it: "
-    "the\n"
-    "execution, for there is neither a database nor inventory nor payment.\n"
+    "Starts three order executors on this disk; each syncs its log before it responds. Closed-loop\n"
+    "clients submit an order, wait until it is accepted, and submit the next. The results include\n"
+    "gRPC, replication to a majority and enqueueing. They exclude execution, because there is no\n"
+    "database, inventory or payment service.\n"
     "\n"
-    "Beside it, in turn, three processes of etcd as it is released, with its default settings, "
-    "and\n"
-    "puts of as many bytes, by the same clients to the member that leads. It is built once, with\n"
-    "Go; where there is none, ours is measured alone. Figures are medians of the rounds, \"ours "
-    "is\"\n"
-    "that of the pairs' ratios. CPU a write: of all three members together.\n"
+    "The baseline is three members of unmodified etcd with default settings, receiving puts of the\n"
+    "same size at the leader. Runs of the two alternate. etcd is built once with Go, and skipped\n"
+    "if Go is missing. Results are medians over the rounds; \"vs. etcd\" is the median of the\n"
+    "per-round ratios. CPU per write is the total of all three members.\n"
     "\n"
-    "  ./bookstore bench cluster                    some three minutes\n"
+    "  ./bookstore bench cluster                    takes about three minutes\n"
     "  ./bookstore bench cluster --clients 64 --rounds 1\n"
-    "  ./bookstore bench cluster --folder /mnt/ssd  another disk\n"
+    "  ./bookstore bench cluster --folder /mnt/ssd  measures another disk\n"
     "\n"
-    "Needs no platform, and disturbs none but by its load. Exit code 0: measured; 1: not.";
+    "Needs no platform and does not modify a running one. Exit code: 0 on success, 1 on error.";
 
 }  // namespace
 
 void add_bench_cluster(CLI::App& bench, const std::shared_ptr<int>& exit_code) {
   auto options = std::make_shared<Options>();
   CLI::App* const command =
-      bench.add_subcommand("cluster", "Orders a second that three executors accept, beside etcd.");
-  command->add_option("--clients", options->clients, "how many at once, one figure each")
+      bench.add_subcommand("cluster", "Compare the write throughput of three executors with etcd.");
+  command->add_option("--clients", options->clients, "numbers of concurrent clients to measure")
       ->capture_default_str()
       ->delimiter(',')
       ->check(CLI::Range(1, 4'096))
       ->type_name("N,…");
-  command->add_option("--connections", options->connections, "that they share, at most")
+  command->add_option("--connections", options->connections, "maximum number of shared connections")
       ->capture_default_str()
       ->check(CLI::Range(1, 1'024))
       ->type_name("N");
-  command->add_option("--rounds", options->rounds, "how often all is measured, in turn")
+  command->add_option("--rounds", options->rounds, "number of repetitions")
       ->capture_default_str()
       ->check(CLI::Range(1, 1'000))
       ->type_name("N");
-  command->add_option("--seconds", options->seconds, "of each measurement, after one to warm up")
+  command->add_option("--seconds", options->seconds, "duration of each run, after a 1 s warm-up")
       ->capture_default_str()
       ->check(CLI::Range(1, 600))
       ->type_name("S");
-  command->add_option("--folder", options->folder, "where the logs are written")
+  command->add_option("--folder", options->folder, "folder for the Raft logs")
       ->capture_default_str()
       ->check(CLI::ExistingDirectory)
       ->type_name("DIR");
-  command->add_option("--etcd", options->etcd, "an etcd program of your own")
+  command->add_option("--etcd", options->etcd, "etcd binary to use as the baseline")
       ->check(CLI::ExistingFile)
       ->type_name("FILE");
-  command->add_flag("--json", options->as_json, "for programs; progress goes to stderr");
+  command->add_flag("--json", options->as_json, "print JSON; progress goes to stderr");
   command->callback([=] { *exit_code = bench_cluster(*options); });
   command->footer(kFooter);
 }

@@ -19,7 +19,8 @@ double median(const Rounds& rounds, const Pick& pick) {
   return values.size() % 2 == 1 ? values[middle] : (values[middle - 1] + values[middle]) / 2;
 }
 
-// Each figure's own: a round with a good rate may have had a bad tail.
+// Takes the median of each metric separately, because a round with good throughput may have a bad
+// tail latency.
 ClusterFigures medians(const Rounds& rounds) {
   ClusterFigures all;
   all.load.per_s = median(rounds, [](const auto& round) { return round.load.per_s; });
@@ -29,7 +30,8 @@ ClusterFigures medians(const Rounds& rounds) {
   return all;
 }
 
-// Of neighbours in time, so that what else the machine did met both.
+// Returns the median throughput ratio of adjacent runs, so that background load affects both sides
+// alike.
 double ratio(const ClusterRow& row) {
   Rounds ratios;
   for (size_t round = 0; round < row.etcd.size(); ++round)
@@ -68,9 +70,9 @@ void print_table(const std::vector<ClusterRow>& rows, terminal::Console& console
     cells.back().push_back({absl::StrFormat("%.2f x", ratio(row))});
     cells.push_back(cells_of(row, "etcd", row.etcd));
   }
-  std::vector<std::string> header = {"clients", "three members of", "writes/s", "p50",
-                                     "p99",     "CPU a write"};
-  if (!rows.front().etcd.empty()) header.emplace_back("ours is");
+  std::vector<std::string> header = {"clients", "system", "writes/s", "p50",
+                                     "p99",     "CPU per write"};
+  if (!rows.front().etcd.empty()) header.emplace_back("vs. etcd");
   console.table(header, cells);
 }
 

@@ -8,18 +8,19 @@
 
 namespace bookstore::bench {
 
-// One measurement of one cluster.
+// Results of one run of `bench cluster` on one cluster.
 struct ClusterFigures {
   LoadFigures load;
-  double cpu_us = 0;  // of all three members, for one write
+  double cpu_us = 0;  // Per write, total of all three members.
 };
 
-// As many clients at once, and what each round gave.
+// Results for one number of clients, with one entry per round.
 struct ClusterRow {
   size_t clients = 0;
-  std::vector<ClusterFigures> ours, etcd;  // etcd: empty where it was not measured
+  std::vector<ClusterFigures> ours, etcd;  // `etcd` is empty if it was not measured.
 };
 
+// Both functions report medians over the rounds. `rows` must not be empty.
 void print_table(const std::vector<ClusterRow>& rows, terminal::Console& console);
 std::string to_json(const std::vector<ClusterRow>& rows);
 

@@ -10,7 +10,8 @@
 
 namespace bookstore::bench {
 
-// Without a breaker: what is measured is the member, also when it is slow.
+// Returns a failure policy whose breakers never open, so that a slow leader is measured instead of
+// being cut off.
 inline const resilience::PolicyInForce& nobody_is_spared() {
   static const resilience::PolicyInForce policies([] {
     resilience::FailurePolicy policy;
@@ -21,21 +22,22 @@ inline const resilience::PolicyInForce& nobody_is_spared() {
   return policies;
 }
 
-// Connections to one member, which clients share evenly.
+// A fixed set of gRPC connections to one cluster member, shared evenly by the clients of `bench
+// cluster`.
 class Connections {
  public:
   Connections(const std::string& address, const ClusterPlace& place) {
     for (size_t i = 0; i < place.connections; ++i) {
       rpc::Client::Config config{
           .peer = "leader", .addresses = {address}, .policies = &nobody_is_spared()};
-      // gRPC gives channels with equal settings one connection.
+      // gRPC shares one connection among channels with equal settings, so make them differ.
       config.reconnect_max_ms += static_cast<base::DurationMs>(i);
       all_.push_back(std::make_unique<rpc::Client>(config, place.clock, place.random));
     }
   }
 
-  // Until each is there: on a busy machine a first attempt may come too late. `status` changes
-  // nothing.
+  // Establishes every connection by calling the read-only method `status`. Retries until
+  // `deadline`, because the first attempt may time out on a busy host.
   template <class M>
   absl::Status open(const M& status, base::Deadline deadline, const base::Clock& clock) {
     for (const auto& connection : all_) {

@@ -34,7 +34,8 @@ std::string address(int port) {
   return absl::StrCat("127.0.0.1:", port);
 }
 
-// Keys like order ids, and as many bytes in all as a Submit of such an order.
+// Returns a Put whose key is the order id and whose key and value together are as large as a
+// Submit.
 etcdserverpb::PutRequest put_request(const base::OrderId& id) {
   static const size_t size = submit_request(id).ByteSizeLong();
   etcdserverpb::PutRequest request;
@@ -70,13 +71,14 @@ class EtcdCluster final : public Cluster {
   const std::unique_ptr<MemberProcesses> members_;
   const base::Clock& clock_;
   base::Random& random_;
-  Connections leader_;  // last: its calls end before what they use
+  // Declared last, so that its calls finish before the other members are destroyed.
+  Connections leader_;
 };
 
-// Of each member: `name` is where clients reach it, `name-peer` where the others do.
+// Maps `name` to a member's client port and `name-peer` to its peer port.
 using Ports = std::map<std::string, uint16_t>;
 
-// Its defaults, but for where it listens and who belongs to the group.
+// Uses etcd's defaults except for the data folder, addresses and membership.
 std::vector<std::string> command_line(const std::string& program, int member, const Ports& ports,
                                       const std::filesystem::path& folder) {
   const std::string name = name_of(member);
@@ -97,7 +99,7 @@ std::vector<std::string> command_line(const std::string& program, int member, co
           "--initial-cluster=" + absl::StrJoin(group, ",")};
 }
 
-// Empty while nobody leads.
+// Returns the leader's client address, or an empty string if there is no leader.
 std::string find_leader(const Ports& ports, const ClusterPlace& place) {
   for (int member = 1; member <= kMembers; ++member) {
     const std::string where = address(ports.at(name_of(member)));
@@ -126,7 +128,7 @@ absl::StatusOr<std::unique_ptr<Cluster>> start_etcd(const ClusterPlace& place,
   const base::Deadline deadline = base::Deadline::after(place.clock, kFormMs);
   std::string leader;
   while ((leader = find_leader(ports, place)).empty()) {
-    if (deadline.passed(place.clock)) return members->explain("no member of etcd leads");
+    if (deadline.passed(place.clock)) return members->explain("etcd did not elect a leader in time");
     std::this_thread::sleep_for(std::chrono::milliseconds(kAskAgainMs));
   }
   auto cluster = std::make_unique<EtcdCluster>(std::move(members), leader, place);

@@ -18,7 +18,7 @@ namespace executor = contracts::executor;
 constexpr int kMembers = 3;
 constexpr base::DurationMs kFormMs = 30'000;
 constexpr base::DurationMs kWriteMs = 10'000;
-// Port 9 discards: nobody listens there, and that is known at once.
+// Port 9 (discard) is normally closed, so connections to it fail immediately.
 constexpr char kNobody[] = "127.0.0.1:9";
 constexpr char kNoDatabase[] = "postgresql://127.0.0.1:9/none";
 
@@ -38,7 +38,7 @@ class ExecutorCluster final : public Cluster {
         [done = std::move(done)](const absl::StatusOr<executor::SubmitReply>& reply) {
           if (!reply.ok()) return done(reply.status());
           if (reply->outcome() == executor::SUBMIT_OUTCOME_ACCEPTED) return done(absl::OkStatus());
-          done(absl::AbortedError("an order was refused: " +
+          done(absl::AbortedError("an order was rejected: " +
                                   executor::SubmitOutcome_Name(reply->outcome())));
         });
   }
@@ -52,10 +52,11 @@ class ExecutorCluster final : public Cluster {
   const std::unique_ptr<MemberProcesses> members_;
   const base::Clock& clock_;
   base::Random& random_;
-  Connections leader_;  // last: its calls end before what they use
+  // Declared last, so that its calls finish before the other members are destroyed.
+  Connections leader_;
 };
 
-// As the supervisor starts them, but for what executes orders.
+// Returns the supervisor's command line, but with unreachable database and participant addresses.
 std::vector<std::string> command_line(int member, const platform::Endpoints& endpoints,
                                       const std::filesystem::path& folder) {
   const std::string name = platform::executor_name(member);
@@ -64,7 +65,7 @@ std::vector<std::string> command_line(int member, const platform::Endpoints& end
                                    endpoints.metrics_address(name)};
   argv.insert(argv.end(), {"--data", (folder / name).string(), "--database", kNoDatabase,
                            "--inventory", kNobody, "--payment", kNobody});
-  argv.insert(argv.end(), {"--group", "bench", "--member", std::to_string(member)});
+  argv.insert(argv.end(), {"--cluster", "bench", "--member", std::to_string(member)});
   const std::string first = endpoints.grpc_address(platform::executor_name(1));
   if (member != 1) argv.insert(argv.end(), {"--join", "--members", "1=" + first});
   return argv;
@@ -78,7 +79,7 @@ absl::StatusOr<std::string> leader_of(const platform::Endpoints& endpoints,
   executor_client::Client client(config, place.clock, place.random);
   for (const auto& member : client.status({base::Deadline::after(place.clock, kFormMs)}))
     if (member.status.ok() && member.status->leader()) return member.address;
-  return absl::UnavailableError("no order executor leads");
+  return absl::UnavailableError("the order executors have no leader");
 }
 
 }  // namespace

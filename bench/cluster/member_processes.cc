@@ -27,7 +27,7 @@ std::string last_line(const std::filesystem::path& file) {
 absl::StatusOr<std::unique_ptr<MemberProcesses>> MemberProcesses::make(const std::string& parent) {
   std::string folder = std::filesystem::absolute(parent) / "bench-cluster-XXXXXX";
   if (::mkdtemp(folder.data()) == nullptr) {
-    return absl::UnavailableError(absl::StrCat("no folder can be made in ", parent, ": ",
+    return absl::UnavailableError(absl::StrCat("cannot create a folder in ", parent, ": ",
                                                std::strerror(errno),
                                                "; choose another with --folder"));
   }
@@ -42,7 +42,7 @@ MemberProcesses::~MemberProcesses() {
 }
 
 absl::Status MemberProcesses::start(const std::string& name, const std::vector<std::string>& argv) {
-  // Nobody reads a pipe here, and a full one would stop the process.
+  // Output goes to a file, because an unread pipe would fill up and block the process.
   platform::ChildSpec spec{
       .argv = {"/bin/sh", "-c", "exec \"$@\" >\"$0\" 2>&1", (folder_ / (name + ".log")).string()}};
   spec.argv.insert(spec.argv.end(), argv.begin(), argv.end());
@@ -62,7 +62,7 @@ absl::Status MemberProcesses::explain(const std::string& why) const {
     pollfd ended{member.process.pidfd.get(), POLLIN, 0};
     if (::poll(&ended, 1, 0) != 1) continue;
     return absl::UnavailableError(
-        absl::StrCat(member.name, " has ended: ", last_line(folder_ / (member.name + ".log"))));
+        absl::StrCat(member.name, " exited: ", last_line(folder_ / (member.name + ".log"))));
   }
   return absl::UnavailableError(why);
 }

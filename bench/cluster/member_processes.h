@@ -10,20 +10,23 @@
 
 namespace bookstore::bench {
 
-// The processes of a cluster in a folder of their own. The end kills them and removes it: what they
-// wrote was only for the measurement.
+// Owns the processes of a benchmark cluster and their temporary folder. The destructor kills the
+// processes and deletes the folder. Not thread-safe.
 class MemberProcesses {
  public:
+  // Creates the temporary folder under `parent`. Starts no process.
   static absl::StatusOr<std::unique_ptr<MemberProcesses>> make(const std::string& parent);
   ~MemberProcesses();
   MemberProcesses(const MemberProcesses&) = delete;
   MemberProcesses& operator=(const MemberProcesses&) = delete;
 
   const std::filesystem::path& folder() const { return folder_; }
-  // What it says goes to NAME.log in the folder.
+  // Starts a member and redirects its output to `name`.log in the folder.
   absl::Status start(const std::string& name, const std::vector<std::string>& argv);
+  // Returns the total CPU time that the members have used so far.
   uint64_t cpu_ms() const;
-  // `why`, and the last line of whoever has ended meanwhile.
+  // Returns an Unavailable error with the last log line of a member that has exited, or with
+  // `message` if all are running.
   absl::Status explain(const std::string& why) const;
 
  private:

@@ -5,7 +5,8 @@
 
 namespace bookstore::bench {
 
-// As an orchestrator sends it: one book, a token of the vault, the clock of a checked order.
+// Returns a typical Submit request for order `id`, with one book, a card token and the vector clock
+// of a checked order. It is the payload of `bench cluster`. Thread-safe.
 contracts::executor::SubmitRequest submit_request(const base::OrderId& id);
 
 }  // namespace bookstore::bench

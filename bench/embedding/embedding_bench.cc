@@ -41,11 +41,11 @@ double seconds_of(const std::function<void()>& work) {
   return std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count();
 }
 
-// What is compared: ours in a precision, or another library.
+// An implementation under test: ours at one precision, or a baseline library.
 struct Engine {
   struct Run {
     double seconds;
-    std::vector<std::vector<float>> vectors;  // the first of them
+    std::vector<std::vector<float>> vectors;  // Only the first `vectors_max`.
   };
   std::string name;
   std::function<absl::StatusOr<Run>(const Texts&, size_t show)> encode;
@@ -54,11 +54,11 @@ struct Engine {
 struct Workload {
   std::string name;
   Texts texts;
-  bool one_by_one;  // a call for each text, as queries come; else all in one call
+  bool one_by_one;  // True: one call per text, like queries. False: one call for all.
   size_t tokens = 0;
 };
 
-// Seconds by engine, then by round, or by call where texts come one by one.
+// Timings of one workload, indexed by engine and then by call.
 struct Result {
   const Workload* workload;
   std::vector<std::vector<double>> seconds;
@@ -69,23 +69,24 @@ double quantile(std::vector<double> values, double fraction) {
   return values[static_cast<size_t>(fraction * static_cast<double>(values.size() - 1) + 0.5)];
 }
 
-// This process and its children, all on the first `count` processors that we may use.
+// Pins this thread, and the threads and processes that it starts later, to the first `count`
+// available CPUs.
 absl::Status use_processors(int count) {
   cpu_set_t given, wanted;
   CPU_ZERO(&given);
   CPU_ZERO(&wanted);
   if (::sched_getaffinity(0, sizeof given, &given) != 0) {
-    return absl::ErrnoToStatus(errno, "cannot read which processors we may use");
+    return absl::ErrnoToStatus(errno, "cannot read the CPU affinity");
   }
   if (CPU_COUNT(&given) < count) {
-    return absl::InvalidArgumentError(absl::StrCat("--threads ", count, ", but there are only ",
-                                                   CPU_COUNT(&given), " processors"));
+    return absl::InvalidArgumentError(absl::StrCat("--threads ", count, " exceeds the ",
+                                                   CPU_COUNT(&given), " available CPUs"));
   }
   for (int cpu = 0; CPU_COUNT(&wanted) < count; ++cpu) {
     if (CPU_ISSET(cpu, &given)) CPU_SET(cpu, &wanted);
   }
   if (::sched_setaffinity(0, sizeof wanted, &wanted) != 0) {
-    return absl::ErrnoToStatus(errno, "cannot choose processors");
+    return absl::ErrnoToStatus(errno, "cannot set the CPU affinity");
   }
   return absl::OkStatus();
 }
@@ -103,8 +104,8 @@ class Bench {
     BOOKSTORE_RETURN_IF_ERROR(compare());
     for (const Workload& workload : workloads_) results_.push_back({&workload, {}});
     for (Result& result : results_) result.seconds.resize(engines_.size());
-    // The first round warms up. Engines take turns within a round, so that what the machine does
-    // beside us hits all of them.
+    // Round 0 is the warm-up. Engines are interleaved within a round, so that background load
+    // affects all of them alike.
     for (int round = 0; round <= options_.rounds; ++round) {
       for (Result& result : results_) BOOKSTORE_RETURN_IF_ERROR(measure(result, round > 0));
       console_.progress({"rounds", static_cast<uint64_t>(round),
@@ -192,7 +193,7 @@ class Bench {
     return absl::OkStatus();
   }
 
-  // Every engine's vectors against the first one's: a fast wrong answer is worth nothing.
+  // Checks correctness by comparing every engine's vectors with those of the first engine.
   absl::Status compare() {
     const Texts& all = workloads_[1].texts;
     const Texts texts(all.begin(), all.begin() + static_cast<ptrdiff_t>(kComparedTexts));
@@ -236,11 +237,11 @@ class Bench {
   std::vector<Engine> engines_;
   std::vector<Workload> workloads_;
   std::vector<Result> results_;
-  std::vector<double> cosines_;  // by engine
+  std::vector<double> cosines_;  // Minimum cosine to the first engine, per engine.
   bool same_vectors_ = true;
 };
 
-// How much faster the first engine is than this one, in the median.
+// Returns the speedup of the first engine over `engine`, as the ratio of their median times.
 std::string ratio(const Result& result, size_t engine) {
   if (engine == 0) return "";
   const double ours = quantile(result.seconds[0], 0.5);
@@ -279,18 +280,18 @@ void Bench::print_table() const {
                        {i < models_.size() ? models_[i]->implementation() : ""},
                        {absl::StrFormat("%.7f", cosines_[i])}});
   }
-  const std::string first = engines_[0].name + " is faster";
-  out.table({"engine", "runs on", absl::StrCat("least cosine to ", engines_[0].name)}, engines);
+  const std::string first = engines_[0].name + " speedup";
+  out.table({"engine", "implementation", absl::StrCat("min. cosine to ", engines_[0].name)}, engines);
   out.line("");
   out.table({"texts", "engine", "texts/s", "tokens/s", "GFLOP/s", first}, bulk);
   out.line("");
-  out.table({"calls of one text", "engine", "p50", "p99", first}, queries);
+  out.table({"single-text calls", "engine", "p50", "p99", first}, queries);
   out.line("");
-  out.line(absl::StrCat("Medians of ", options_.rounds, " rounds in turn, ", options_.threads,
+  out.line(absl::StrCat("Medians of ", options_.rounds, " interleaved rounds, ", options_.threads,
                         options_.threads == 1 ? " thread" : " threads",
-                        " on as many processors; GFLOP/s of the linear layers, ",
+                        " on as many CPUs; GFLOP/s of the linear layers, ",
                         absl::StrFormat("%.1f", models_[0]->linear_flops_per_token() / 1e6),
-                        " MFLOP a token.", peer_ ? absl::StrCat(" ", peer_->versions(), ".") : ""));
+                        " MFLOP per token.", peer_ ? absl::StrCat(" ", peer_->versions(), ".") : ""));
 }
 
 std::string Bench::json() const {
@@ -317,9 +318,9 @@ std::string Bench::json() const {
   return json::write(json::Object{{"threads", options_.threads},
                                   {"rounds", options_.rounds},
                                   {"seed", options_.seed},
-                                  {"runs_on", models_[0]->implementation()},
+                                  {"implementation", models_[0]->implementation()},
                                   {"peer", peer_ ? peer_->versions() : ""},
-                                  {"least_cosine_to_first", std::move(cosines)},
+                                  {"min_cosine_to_first", std::move(cosines)},
                                   {"workloads", std::move(workloads)}});
 }
 
@@ -337,7 +338,7 @@ int bench_embedding(const BenchEmbeddingOptions& options) {
     bench.print_table();
   }
   if (bench.same_vectors()) return 0;
-  terminal::fail("the libraries do not agree on the vectors");
+  terminal::fail("the engines produced different vectors");
   return kOtherVectors;
 }
 

@@ -9,18 +9,18 @@ namespace bookstore::bench {
 struct BenchEmbeddingOptions {
   std::filesystem::path model;
   bool own_model = false;
-  std::filesystem::path catalogue;  // a CSV file like data/catalogue.csv, for the texts
+  std::filesystem::path catalogue;  // Source of the texts, e.g. data/catalogue.csv.
   int threads = 1;
   int rounds = 5;
-  uint64_t seed = 1;                  // of the mixed lengths
-  std::string precision;              // "fp32" or "int8"; empty: both
-  std::filesystem::path peer_python;  // empty: without the other libraries
-  std::filesystem::path peer_work;    // where they keep the exported network
+  uint64_t seed = 1;  // For the mixed texts and the queries.
+  std::string precision;  // "fp32" or "int8". Empty means both.
+  std::filesystem::path peer_python;  // Empty skips the baselines.
+  std::filesystem::path peer_work;  // Folder that caches the ONNX export.
   bool as_json = false;
 };
 
-// `bench embedding`: how fast texts become vectors. 0: measured; 1: it could not be done; 2: our
-// vectors are not those of the other libraries.
+// Runs `bench embedding`, which measures embedding throughput and latency. Returns the exit code: 0
+// on success, 1 on error, 2 if our vectors differ from those of the baselines.
 int bench_embedding(const BenchEmbeddingOptions& options);
 
 }  // namespace bookstore::bench

@@ -12,7 +12,7 @@ constexpr int kSilenceMaxS = 300;
 constexpr size_t kAnswerBytesMax = 64 << 20;
 
 absl::Status garbled() {
-  return absl::DataLossError("the other libraries' process gave an answer that is none");
+  return absl::DataLossError("the baseline process sent a malformed response");
 }
 
 }  // namespace
@@ -22,7 +22,7 @@ absl::StatusOr<EmbeddingPeer> EmbeddingPeer::start(const Config& config) {
       auto process, PeerProcess::start({.command = {config.python.string(), config.script.string(),
                                                     config.model.string(), config.work.string(),
                                                     std::to_string(config.threads)},
-                                        .name = "the other libraries' process",
+                                        .name = "the baseline process",
                                         .silence_max_s = kSilenceMaxS}));
   EmbeddingPeer peer(std::move(process));
   BOOKSTORE_ASSIGN_OR_RETURN(const json::Object hello, peer.receive());

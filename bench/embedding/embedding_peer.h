@@ -12,36 +12,39 @@
 
 namespace bookstore::bench {
 
-// tools/embedding_peer.py in a process of its own: sentence-transformers and ONNX Runtime with the
-// same model. It computes only while it is asked. One thread.
+// Client of tools/embedding_peer.py, a subprocess that runs the baselines of `bench embedding`
+// (sentence-transformers and ONNX Runtime) with the same model. The subprocess is idle between
+// calls. Not thread-safe.
 class EmbeddingPeer {
  public:
   struct Config {
-    std::filesystem::path python;  // an interpreter that has both libraries
+    std::filesystem::path python;  // Interpreter with both libraries installed.
     std::filesystem::path script;
     std::filesystem::path model;
-    std::filesystem::path work;  // keeps the exported network
+    std::filesystem::path work;  // Folder that caches the ONNX export.
     int threads = 1;
   };
   struct Answer {
-    double seconds;  // as the process measured it, so without the way there and back
+    double seconds;  // Measured in the subprocess, so it excludes IPC.
     std::vector<std::vector<float>> vectors;
   };
 
-  // Blocks until both libraries have loaded the model; the export takes a minute the first time.
+  // Starts the subprocess and blocks until both libraries have loaded the model. The first ONNX
+  // export takes about a minute.
   static absl::StatusOr<EmbeddingPeer> start(const Config& config);
 
-  // `engine` is "torch" or "onnxruntime"; the answer has the first `show` vectors. Unavailable when
-  // the process has ended, DeadlineExceeded when it says nothing for five minutes.
+  // Embeds `texts` with `engine` ("torch" or "onnxruntime") and returns the first `vectors_max`
+  // vectors. Returns Unavailable if the subprocess exited, DeadlineExceeded after five minutes
+  // without output, and DataLoss for a malformed response.
   absl::StatusOr<Answer> encode(const std::string& engine, const std::vector<std::string>& texts,
                                 size_t show);
-  // "torch 2.15.0, onnxruntime 1.32.0".
+  // Returns the library versions, e.g. "torch 2.15.0, onnxruntime 1.32.0".
   const std::string& versions() const { return versions_; }
 
  private:
   explicit EmbeddingPeer(PeerProcess process) : process_(std::move(process)) {}
 
-  // One line.
+  // Reads and parses one line of JSON.
   absl::StatusOr<json::Object> receive();
 
   PeerProcess process_;

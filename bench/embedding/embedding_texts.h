@@ -11,19 +11,22 @@
 
 namespace bookstore::bench {
 
-// Texts for `bench embedding`, all made of a catalogue's own words.
+// Input texts for `bench embedding`, built from the words of a catalogue.
 
-// What suggestions embed of each book of a CSV file like data/catalogue.csv.
+// Returns the text that the suggestions service embeds for each book of a CSV file such as
+// data/catalogue.csv. Skips invalid rows. Returns InvalidArgument for a bad header or a file
+// without books.
 absl::StatusOr<std::vector<std::string>> catalogue_texts(const std::filesystem::path& file);
 
-// `count` texts of even random lengths: first_pieces … last_pieces by `pieces_of`, which says how
-// many tokens a word is.
+// Returns `count` texts of consecutive words of `from`. Target lengths are uniformly distributed
+// between `tokens_min` and `tokens_max` tokens. `count_tokens` returns the number of tokens of a
+// word.
 std::vector<std::string> mixed_texts(const std::vector<std::string>& from, size_t count,
                                      size_t first_pieces, size_t last_pieces,
                                      const std::function<size_t(const std::string&)>& pieces_of,
                                      base::Random& random);
 
-// `count` runs of `words` words.
+// Returns `count` sequences of `words` consecutive words of `from`, at random positions.
 std::vector<std::string> word_runs(const std::vector<std::string>& from, size_t count, size_t words,
                                    base::Random& random);
 

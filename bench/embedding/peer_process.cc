@@ -14,10 +14,10 @@
 namespace bookstore::bench {
 
 absl::StatusOr<PeerProcess> PeerProcess::start(Config config) {
-  BOOKSTORE_CHECK(!config.command.empty(), "no program is named");
+  BOOKSTORE_CHECK(!config.command.empty(), "the command is empty");
   int ends[2];
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) {
-    return absl::ErrnoToStatus(errno, "cannot make a pair of sockets");
+    return absl::ErrnoToStatus(errno, "cannot create a socket pair");
   }
   platform::Fd ours(ends[0]), theirs(ends[1]);
   const timeval silence{config.silence_max_s, 0};
@@ -63,9 +63,9 @@ absl::StatusOr<size_t> PeerProcess::receive(char* to, size_t size) {
 
 absl::Status PeerProcess::lost(int error) const {
   if (error == EAGAIN || error == EWOULDBLOCK) {
-    return absl::DeadlineExceededError(absl::StrCat(name_, " says nothing"));
+    return absl::DeadlineExceededError(absl::StrCat(name_, " timed out"));
   }
-  return absl::UnavailableError(absl::StrCat(name_, " has ended; what it said is above"));
+  return absl::UnavailableError(absl::StrCat(name_, " exited; see its output above"));
 }
 
 }  // namespace bookstore::bench

@@ -14,13 +14,14 @@
 
 namespace bookstore::bench {
 
-// A program that another implementation is asked through: a child process whose stdin and stdout
-// are one socket. The end of its input ends it. One thread.
+// A subprocess that runs another implementation for comparison, with one socket as its stdin and
+// stdout. Used by `bench embedding` and the tokenizer conformance test. The destructor closes the
+// socket and waits, so the program must exit at the end of its input. Not thread-safe.
 class PeerProcess {
  public:
   struct Config {
-    std::vector<std::string> command;  // the first is the program's path
-    std::string name;                  // for error messages: "the reference tokenizer"
+    std::vector<std::string> command;  // argv; the first element is the program's path.
+    std::string name;  // For error messages, e.g. "the reference tokenizer".
     int silence_max_s = 120;
   };
   static absl::StatusOr<PeerProcess> start(Config config);
@@ -30,9 +31,10 @@ class PeerProcess {
         socket_(std::move(other.socket_)) {}
   ~PeerProcess();
 
-  // Unavailable when the process has ended, DeadlineExceeded when it is silent for too long.
+  // Sends all of `bytes`. Returns Unavailable if the process exited, and DeadlineExceeded if the
+  // socket blocks for `timeout_s`.
   absl::Status send(std::string_view bytes);
-  // At least one byte and at most `size`; how many.
+  // Reads between 1 and `size` bytes into `to` and returns their number. Fails like send().
   absl::StatusOr<size_t> receive(char* to, size_t size);
 
  private:

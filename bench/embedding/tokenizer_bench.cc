@@ -1,4 +1,4 @@
-// What tokenising a text takes, with the vocabulary of the model that is used:
+// Microbenchmark of the tokenizer, with the vocabulary of the embedding model. Usage:
 //   build/release/bench/tokenizer_bench [MODEL_FOLDER] [--benchmark_…]
 #include <benchmark/benchmark.h>
 
@@ -38,7 +38,7 @@ std::vector<Sample> samples() {
           {"a book in Japanese",
            "\u543e\u8f29\u306f\u732b\u3067\u3042\u308b \u590f\u76ee \u6f31"
            "\u77f3 \u540d\u524d\u306f\u307e\u3060\u7121\u3044\u3002"},
-          {"cut at 256 ids", repeat(book, 9)},
+          {"truncated at 256 ids", repeat(book, 9)},
           {"one mebibyte", repeat(book, 1 << 13)},
           {"words of a hundred letters", repeat(repeat("qj", 50) + " ", 3)}};
 }

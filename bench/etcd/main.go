@@ -1,5 +1,5 @@
-// etcd as it is released, built from its own module: what `./bookstore bench cluster` measures our
-// executors against. Only that command uses this program.
+// Command etcd is unmodified etcd, built from its released module. It is the baseline of
+// `./bookstore bench cluster` and is used nowhere else.
 package main
 
 import (

@@ -1,6 +1,6 @@
-// Loads etcd/raft the way bench/raft/core_bench.cc loads our core, shape by shape, and prints
-// entries/s, allocations and allocated bytes of a committed entry and real node.
-// Only `./bookstore bench raft --peer` uses this program.
+// Command etcd_raft is the baseline of `./bookstore bench raft --peer`. It runs one workload of
+// bench/raft/core_bench.cc on etcd/raft and prints entries per second, then allocations and
+// allocated bytes per committed entry and real node.
 package main
 
 import (
@@ -18,20 +18,20 @@ import (
 
 const (
 	keptEntries       = 5000
-	stepsBetweenLooks = 64
+	stepsPerClockRead = 64
 )
 
-type shape struct {
+type workload struct {
 	nodes, proposals, payloadBytes int
-	together                       bool // proposed in one message
-	madeUpVoters                   int  // who say yes to everything, as in BenchmarkRawNode
+	batched                        bool // Propose all entries in one message.
+	fakeVoters                     int  // Always acknowledge, as in BenchmarkRawNode.
 }
 
-var shapes = map[string]shape{
-	"group-64":             {nodes: 3, proposals: 64, payloadBytes: 256},
-	"group-64-together":    {nodes: 3, proposals: 64, payloadBytes: 256, together: true},
-	"group-1":              {nodes: 3, proposals: 1, payloadBytes: 256},
-	"rawnode-two-voters":   {nodes: 1, proposals: 1, payloadBytes: 3, madeUpVoters: 1},
+var workloads = map[string]workload{
+	"cluster-64":           {nodes: 3, proposals: 64, payloadBytes: 256},
+	"cluster-64-batched":   {nodes: 3, proposals: 64, payloadBytes: 256, batched: true},
+	"cluster-1":            {nodes: 3, proposals: 1, payloadBytes: 256},
+	"rawnode-two-voters":   {nodes: 1, proposals: 1, payloadBytes: 3, fakeVoters: 1},
 	"rawnode-single-voter": {nodes: 1, proposals: 1, payloadBytes: 3},
 }
 
@@ -41,9 +41,9 @@ type member struct {
 	applied uint64
 }
 
-type group struct {
+type cluster struct {
 	members  []*member
-	onTheWay []*pb.Message
+	inFlight []*pb.Message
 }
 
 func must(err error) {
@@ -52,21 +52,21 @@ func must(err error) {
 	}
 }
 
-// What every node starts from: the configuration.
-func foundation(voters []uint64) *pb.Snapshot {
+// initialSnapshot returns the snapshot that gives every node its configuration.
+func initialSnapshot(voters []uint64) *pb.Snapshot {
 	return &pb.Snapshot{Metadata: &pb.SnapshotMetadata{
 		ConfState: &pb.ConfState{Voters: voters}, Index: new(uint64(1)), Term: new(uint64(1))}}
 }
 
-func newGroup(s shape) *group {
-	g := &group{}
+func newCluster(w workload) *cluster {
+	c := &cluster{}
 	var voters []uint64
-	for id := 1; id <= s.nodes+s.madeUpVoters; id++ {
+	for id := 1; id <= w.nodes+w.fakeVoters; id++ {
 		voters = append(voters, uint64(id))
 	}
-	for id := uint64(1); id <= uint64(s.nodes); id++ {
+	for id := uint64(1); id <= uint64(w.nodes); id++ {
 		storage := raft.NewMemoryStorage()
-		must(storage.ApplySnapshot(foundation(voters)))
+		must(storage.ApplySnapshot(initialSnapshot(voters)))
 		node, err := raft.NewRawNode(&raft.Config{
 			ID: id, ElectionTick: 10, HeartbeatTick: 1, Storage: storage, Applied: 1,
 			MaxSizePerMsg: 1 << 20, MaxUncommittedEntriesSize: 64 << 20, MaxInflightMsgs: 256,
@@ -74,60 +74,60 @@ func newGroup(s shape) *group {
 			Logger: &raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)},
 		})
 		must(err)
-		g.members = append(g.members, &member{node: node, storage: storage, applied: 1})
+		c.members = append(c.members, &member{node: node, storage: storage, applied: 1})
 	}
-	must(g.members[0].node.Campaign())
-	g.settle()
-	return g
+	must(c.members[0].node.Campaign())
+	c.runUntilIdle()
+	return c
 }
 
-func (g *group) step(s shape, payload []byte) {
-	leader := g.members[0]
+func (c *cluster) step(w workload, payload []byte) {
+	leader := c.members[0]
 	before := leader.applied
-	if s.together {
-		entries := make([]*pb.Entry, s.proposals)
+	if w.batched {
+		entries := make([]*pb.Entry, w.proposals)
 		for i := range entries {
 			entries[i] = &pb.Entry{Data: append([]byte(nil), payload...)}
 		}
 		must(leader.node.Step(&pb.Message{Type: pb.MsgProp.Enum(), From: new(uint64(1)), Entries: entries}))
 	} else {
-		for i := 0; i < s.proposals; i++ {
+		for i := 0; i < w.proposals; i++ {
 			must(leader.node.Propose(append([]byte(nil), payload...)))
 		}
 	}
-	g.settle()
-	for _, m := range g.members {
-		if m.applied != before+uint64(s.proposals) {
+	c.runUntilIdle()
+	for _, m := range c.members {
+		if m.applied != before+uint64(w.proposals) {
 			log.Fatalf("applied %d after %d", m.applied, before)
 		}
 	}
 }
 
-func (g *group) settle() {
+func (c *cluster) runUntilIdle() {
 	for busy := true; busy; {
 		busy = false
-		for _, m := range g.members {
+		for _, m := range c.members {
 			if m.node.HasReady() {
-				g.work(m)
+				c.processReady(m)
 				busy = true
 			}
 		}
-		arriving := g.onTheWay
-		g.onTheWay = g.onTheWay[len(g.onTheWay):]
+		arriving := c.inFlight
+		c.inFlight = c.inFlight[len(c.inFlight):]
 		for _, message := range arriving {
-			g.deliver(message)
+			c.deliver(message)
 		}
-		g.onTheWay = arriving[:0]
+		c.inFlight = arriving[:0]
 	}
 }
 
-func (g *group) work(m *member) {
+func (c *cluster) processReady(m *member) {
 	ready := m.node.Ready()
 	if !raft.IsEmptyHardState(ready.HardState) {
 		must(m.storage.SetHardState(ready.HardState))
 	}
 	must(m.storage.Append(ready.Entries))
-	g.onTheWay = append(g.onTheWay, ready.Messages...)
+	c.inFlight = append(c.inFlight, ready.Messages...)
 	if n := len(ready.CommittedEntries); n > 0 {
 		m.applied = ready.CommittedEntries[n-1].GetIndex()
 	}
@@ -137,60 +137,60 @@ func (g *group) work(m *member) {
 	}
 }
 
-func (g *group) deliver(message *pb.Message) {
-	if message.GetTo() <= uint64(len(g.members)) {
-		must(g.members[message.GetTo()-1].node.Step(message))
+func (c *cluster) deliver(message *pb.Message) {
+	if message.GetTo() <= uint64(len(c.members)) {
+		must(c.members[message.GetTo()-1].node.Step(message))
 		return
 	}
-	answer := &pb.Message{From: message.To, To: message.From, Term: message.Term}
+	response := &pb.Message{From: message.To, To: message.From, Term: message.Term}
 	switch message.GetType() {
 	case pb.MsgApp:
-		answer.Type = pb.MsgAppResp.Enum()
-		answer.Index = new(message.GetIndex() + uint64(len(message.GetEntries())))
+		response.Type = pb.MsgAppResp.Enum()
+		response.Index = new(message.GetIndex() + uint64(len(message.GetEntries())))
 	case pb.MsgVote:
-		answer.Type = pb.MsgVoteResp.Enum()
+		response.Type = pb.MsgVoteResp.Enum()
 	case pb.MsgPreVote:
-		answer.Type = pb.MsgPreVoteResp.Enum()
+		response.Type = pb.MsgPreVoteResp.Enum()
 	default:
 		return
 	}
-	must(g.members[message.GetFrom()-1].node.Step(answer))
+	must(c.members[message.GetFrom()-1].node.Step(response))
 }
 
-// Of this process, the collection of its garbage included; what else runs is not counted.
-func processorSeconds() float64 {
+// cpuSeconds returns the CPU time of this process, including garbage collection.
+func cpuSeconds() float64 {
 	var used syscall.Rusage
 	must(syscall.Getrusage(syscall.RUSAGE_SELF, &used))
 	return float64(used.Utime.Nano()+used.Stime.Nano()) / 1e9
 }
 
 func main() {
-	runtime.GOMAXPROCS(1) // ours has one thread
+	runtime.GOMAXPROCS(1) // The C++ benchmark is single-threaded too.
 	if len(os.Args) != 3 {
-		log.Fatal("usage: etcd_raft SHAPE SECONDS")
+		log.Fatal("usage: etcd_raft WORKLOAD SECONDS")
 	}
-	s, known := shapes[os.Args[1]]
+	w, known := workloads[os.Args[1]]
 	seconds, err := strconv.ParseFloat(os.Args[2], 64)
 	if !known || err != nil {
-		log.Fatalf("no shape %s for %s seconds", os.Args[1], os.Args[2])
+		log.Fatalf("invalid workload %q or duration %q", os.Args[1], os.Args[2])
 	}
-	payload := make([]byte, s.payloadBytes)
-	g := newGroup(s)
-	for i := 0; i < stepsBetweenLooks; i++ {
-		g.step(s, payload)
+	payload := make([]byte, w.payloadBytes)
+	c := newCluster(w)
+	for i := 0; i < stepsPerClockRead; i++ {
+		c.step(w, payload)
 	}
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
-	start, entries, took := processorSeconds(), 0.0, 0.0
-	for took < seconds {
-		for i := 0; i < stepsBetweenLooks; i++ {
-			g.step(s, payload)
+	start, entries, elapsed := cpuSeconds(), 0.0, 0.0
+	for elapsed < seconds {
+		for i := 0; i < stepsPerClockRead; i++ {
+			c.step(w, payload)
 		}
-		entries += float64(stepsBetweenLooks * s.proposals)
-		took = processorSeconds() - start
+		entries += float64(stepsPerClockRead * w.proposals)
+		elapsed = cpuSeconds() - start
 	}
 	runtime.ReadMemStats(&after)
-	shares := entries * float64(s.nodes)
-	fmt.Printf("%f %f %f\n", entries/took, float64(after.Mallocs-before.Mallocs)/shares,
-		float64(after.TotalAlloc-before.TotalAlloc)/shares)
+	nodeEntries := entries * float64(w.nodes)
+	fmt.Printf("%f %f %f\n", entries/elapsed, float64(after.Mallocs-before.Mallocs)/nodeEntries,
+		float64(after.TotalAlloc-before.TotalAlloc)/nodeEntries)
 }

@@ -10,7 +10,7 @@ namespace bookstore::bench {
 namespace {
 
 constexpr std::chrono::milliseconds kEvery(50);
-constexpr off_t kFileMax = 4 << 20;  // then from its beginning again
+constexpr off_t kFileMax = 4 << 20;  // Writes wrap around at this offset.
 
 }  // namespace
 

@@ -8,8 +8,9 @@
 
 namespace bookstore::bench {
 
-// What a sync takes on the disk of a folder while others use it, too: twenty times a second 4 KiB
-// are written and synced, as a log does. A thread of its own until stop().
+// Measures fdatasync latency on the disk of a folder while a benchmark runs. A background thread
+// writes and syncs 4 KiB about every 50 ms, as a WAL would, from construction until stop(). Not
+// thread-safe.
 class DiskProbe {
  public:
   explicit DiskProbe(const std::filesystem::path& folder);
@@ -17,7 +18,8 @@ class DiskProbe {
   DiskProbe(const DiskProbe&) = delete;
   DiskProbe& operator=(const DiskProbe&) = delete;
 
-  // Empty where nothing could be written.
+  // Stops the thread and returns the latencies. The histogram is empty if the folder is not
+  // writable.
   LatencyHistogram stop();
 
  private:
@@ -25,7 +27,7 @@ class DiskProbe {
 
   const std::filesystem::path file_;
   std::atomic<bool> stopping_{false};
-  LatencyHistogram syncs_;  // the thread's, then stop()'s
+  LatencyHistogram syncs_;  // Accessed only by the thread until it is joined.
   std::thread thread_;
 };
 

@@ -7,7 +7,7 @@
 namespace bookstore::bench {
 namespace {
 
-// Below it every value has a bucket; above, each power of two is cut into kHalf of them.
+// Values below kExact have one bucket each. Above it, each power of two has kHalf buckets.
 constexpr uint64_t kExact = 256;
 constexpr uint64_t kHalf = kExact / 2;
 
@@ -17,7 +17,7 @@ size_t bucket_of(uint64_t value) {
   return shift * kHalf + (value >> shift);
 }
 
-// The largest value of the bucket.
+// Returns the largest value in `bucket`.
 uint64_t upper_bound(size_t bucket) {
   if (bucket < kExact) return bucket;
   const uint64_t shift = bucket / kHalf - 1;

@@ -6,15 +6,15 @@
 
 namespace bookstore::bench {
 
-// Counts durations in buckets whose width grows with the value, so that microseconds and minutes
-// fit and every quantile is at most 1 % too high, never too low. One thread.
+// A log-linear histogram of durations, in the style of HdrHistogram. It covers microseconds to
+// hours. Reported quantiles are never too low and at most 1 % too high. Not thread-safe.
 class LatencyHistogram {
  public:
-  void record(int64_t duration_us);  // negative counts as 0
+  void record(int64_t duration_us);  // Negative values are recorded as 0.
   void add(const LatencyHistogram& other);
   uint64_t count() const { return count_; }
-  // The smallest bound that `fraction` of all durations do not exceed; 0 when there are none.
-  // 1 gives the largest exactly.
+  // Returns the smallest bucket bound that at least `fraction` (0 to 1) of the durations do not
+  // exceed, or 0 if the histogram is empty. A fraction of 1 returns the exact maximum.
   int64_t quantile_us(double fraction) const;
   int64_t max_us() const { return max_us_; }
 

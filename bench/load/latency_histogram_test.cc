@@ -9,7 +9,7 @@
 namespace bookstore::bench {
 namespace {
 
-TEST(LatencyHistogram, HasNothingToSayOfNothing) {
+TEST(LatencyHistogram, EmptyHistogramReturnsZero) {
   const LatencyHistogram empty;
   EXPECT_EQ(empty.count(), 0u);
   EXPECT_EQ(empty.quantile_us(0.99), 0);
@@ -23,14 +23,14 @@ TEST(LatencyHistogram, SmallDurationsAreExact) {
   EXPECT_EQ(histogram.quantile_us(1), 100);
 }
 
-TEST(LatencyHistogram, AClockThatStepsBackCountsAsNothing) {
+TEST(LatencyHistogram, RecordsNegativeDurationAsZero) {
   LatencyHistogram histogram;
   histogram.record(-5);
   EXPECT_EQ(histogram.quantile_us(1), 0);
 }
 
-RC_GTEST_PROP(LatencyHistogram, AQuantileIsNeverTooLowAndAtMostOnePercentTooHigh, ()) {
-  // From microseconds to an hour, as often short as long.
+RC_GTEST_PROP(LatencyHistogram, QuantileIsNeverTooLowAndAtMostOnePercentTooHigh, ()) {
+  // Durations are log-uniform between a microsecond and about an hour.
   const auto exponents = *rc::gen::nonEmpty(rc::gen::container<std::vector<double>>(
       rc::gen::map(rc::gen::inRange(0, 95'000), [](int x) { return x / 10'000.0; })));
   std::vector<int64_t> durations;

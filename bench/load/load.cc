@@ -53,7 +53,7 @@ class Load::Impl {
     on_answer_ = &on_answer;
     poll_ = platform::Fd(epoll_create1(EPOLL_CLOEXEC));
     timer_ = platform::Fd(timerfd_create(CLOCK_MONOTONIC, TFD_NONBLOCK | TFD_CLOEXEC));
-    if (!poll_.open() || !timer_.open()) return absl::UnavailableError("no epoll or timer");
+    if (!poll_.open() || !timer_.open()) return absl::UnavailableError("cannot create the epoll instance or timerfd");
     watch(timer_.get(), kTimerEvent, EPOLLIN);
     int64_t tick_us = start_us;
     while (next_ < total_ || !under_way_.empty()) {
@@ -75,12 +75,12 @@ class Load::Impl {
  private:
   struct Slot {
     std::optional<LoadConnection> connection;
-    uint64_t generation = 0;         // an event of the one before is not ours
-    std::optional<size_t> purchase;  // whose answer it waits for
+    uint64_t generation = 0;  // Identifies stale events of an earlier connection.
+    std::optional<size_t> purchase;  // Index of the order in flight.
   };
   struct UnderWay {
     Purchase purchase;
-    std::string request;  // the same bytes and key at every try
+    std::string request;  // Every attempt sends the same bytes and key.
     int64_t last_try_us = 0;
     std::optional<size_t> slot;
   };
@@ -98,7 +98,7 @@ class Load::Impl {
     return next_us;
   }
 
-  // --- orders
+  // --- Orders
 
   void begin_due(int64_t now_us) {
     for (; next_ < total_ && intended_us(next_) <= now_us; ++next_) {
@@ -148,7 +148,7 @@ class Load::Impl {
     for (const size_t slot : late) lose(slot);
   }
 
-  // --- connections
+  // --- Connections
 
   void send_waiting() {
     while (!waiting_.empty()) {
@@ -167,7 +167,8 @@ class Load::Impl {
     }
   }
 
-  // The one that was free longest: all are used, so none is closed for being idle.
+  // Returns the connection that has been idle longest, so that none hits the server's idle timeout.
+  // Opens a new one if none is idle. Returns nullopt at the connection limit or on error.
   std::optional<size_t> free_slot() {
     while (!idle_.empty()) {
       const size_t slot = idle_.front();
@@ -182,7 +183,7 @@ class Load::Impl {
     }
     auto connection =
         LoadConnection::open(config_.orchestrators[opened_++ % config_.orchestrators.size()]);
-    if (!connection.ok()) return std::nullopt;  // tried again with the next event
+    if (!connection.ok()) return std::nullopt;  // Retried on the next loop iteration.
     const size_t slot = unused_.back();
     unused_.pop_back();
     slots_[slot].connection = std::move(*connection);
@@ -196,7 +197,7 @@ class Load::Impl {
     if (!answer.ok()) return lose(slot);
     if (!answer->has_value()) return;
     const std::optional<size_t> index = std::exchange(slots_[slot].purchase, std::nullopt);
-    if (!index) return lose(slot);  // an answer to nothing
+    if (!index) return lose(slot);  // Unsolicited response.
     UnderWay& order = under_way_.at(*index);
     order.slot.reset();
     order.purchase.status = (*answer)->status;
@@ -210,7 +211,7 @@ class Load::Impl {
     ended(*index);
   }
 
-  // With its order, if it carries one.
+  // Closes a broken connection and fails the attempt in flight on it, if any.
   void lose(size_t slot) {
     const std::optional<size_t> index = std::exchange(slots_[slot].purchase, std::nullopt);
     if (index) {
@@ -218,14 +219,14 @@ class Load::Impl {
       under_way_.at(*index).slot.reset();
       return ended(*index);
     }
-    slots_[slot].connection.reset();  // idle: its place in the queue leads to unused_
+    slots_[slot].connection.reset();  // free_slot() moves it from `idle_` to `unused_`.
   }
   void close(size_t slot) {
     slots_[slot].connection.reset();
     unused_.push_back(slot);
   }
 
-  // --- the loop
+  // --- Event loop
 
   void wait(int64_t until_us) {
     const int64_t left_us = std::max<int64_t>(1, until_us - steady_us());
@@ -235,7 +236,7 @@ class Load::Impl {
     const int count = epoll_wait(poll_.get(), events.data(), events.size(), -1);
     for (int i = 0; i < count; ++i) {
       const uint64_t tag = events[static_cast<size_t>(i)].data.u64;
-      if (tag == kTimerEvent) continue;  // set anew before every wait
+      if (tag == kTimerEvent) continue;  // The timer is re-armed before every wait.
       const auto slot = static_cast<size_t>(tag & UINT32_MAX);
       if (slots_[slot].connection && slots_[slot].generation == tag >> 32) advance(slot);
     }
@@ -243,18 +244,18 @@ class Load::Impl {
 
   const LoadConfig config_;
   const base::Clock& clock_;
-  base::SeededRandom identity_;  // the system's would take a call of the kernel for each digit
+  base::SeededRandom identity_;  // SystemRandom would make a system call per digit.
   base::SeededRandom shape_;
   size_t total_ = 0;
   int64_t start_us_ = 0;
   const OnAnswer* on_answer_ = nullptr;
   platform::Fd poll_, timer_;
-  size_t next_ = 0;  // the next order to begin
+  size_t next_ = 0;  // Index of the next order to start.
   std::map<size_t, UnderWay> under_way_;
-  std::deque<size_t> waiting_;            // for a connection
-  std::multimap<int64_t, size_t> again_;  // when → which
+  std::deque<size_t> waiting_;  // Orders waiting for a connection.
+  std::multimap<int64_t, size_t> again_;  // Retry time to order index.
   std::vector<Slot> slots_;
-  std::deque<size_t> idle_;  // longest first; may hold slots that were lost meanwhile
+  std::deque<size_t> idle_;  // Longest idle first. May contain closed slots.
   std::vector<size_t> unused_;
   size_t opened_ = 0;
 };

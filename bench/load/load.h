@@ -14,56 +14,63 @@
 
 namespace bookstore::bench {
 
-// Microseconds of the machine's steady clock.
+// Returns the time of the host's monotonic clock in microseconds.
 int64_t steady_us();
 
-// One order that was posted, or could not be.
+// The result of one scheduled order. Times are steady_us() values.
 struct Purchase {
   int64_t intended_us = 0;
-  int64_t answered_us = 0;  // of the last answer; 0: none came
-  int status = 0;           // 0: no answer
-  std::string code;         // of a problem
-  std::string order_id;     // when the answer names one
+  int64_t answered_us = 0;  // Time of the last response; 0 if there was none.
+  int status = 0;  // HTTP status of the last attempt; 0 if it got no response.
+  std::string code;  // Problem code of an error response.
+  std::string order_id;  // Empty unless the response contains one.
   int tries = 0;
 };
 
 struct LoadConfig {
-  std::vector<platform::Address> orchestrators;  // taken in turn
+  std::vector<platform::Address> orchestrators;  // Connections use them round-robin.
   double rate_per_s = 100;
   base::DurationMs duration_ms = 30'000;
   Flood flood = {};
-  std::vector<std::string> book_ids;  // one copy of one of them an order
-  uint64_t seed = 1;                  // which book each order is for
+  std::vector<std::string> book_ids;  // Each order buys one copy of one of these.
+  uint64_t seed = 1;  // Determines the book of each order.
   size_t connections_max = 1'000;
   base::DurationMs answer_ms = 15'000;
-  // A client that wants its order: an answer that asks for another try (409 in_progress, a
-  // retryable 503) and a lost connection are tried again with the same key, for insist_ms.
+  // Retry window, measured from the scheduled start. Within it, an order is retried with the same
+  // idempotency key after a 503, a 429, a 409 in_progress or a lost connection. 0 disables retries.
   base::DurationMs insist_ms = 0;
   base::DurationMs try_again_ms = 100;
-  // Told of every answer (or lost connection, status 0) after which another try follows.
+  // If set, called with the result of each attempt that will be retried.
   std::function<void(const Purchase&)> on_refusal;
 
   Schedule schedule() const { return {rate_per_s, duration_ms, flood}; }
 };
 
-// An open loop: each order has its intended start, whatever became of those before, and its time
-// counts from there. So a platform that stops for a second is charged with that second by every
-// order that would have come in it. Each order is a shopper who was never here before: own e-mail,
-// key, card and address. One thread drives all connections, which are kept alive; an order that
-// finds none free opens another, up to connections_max, and then waits (which counts, too).
+// An open-loop generator of POST /v1/checkout requests, used by the checkout benchmarks and the
+// chaos tests.
+//
+// Each order has a scheduled start that does not depend on earlier responses, and its latency is
+// measured from that time. This avoids coordinated omission: a stall counts against every order
+// scheduled during it. Each order is a new shopper with a unique e-mail address, idempotency key,
+// card and address.
+//
+// One thread drives all keep-alive connections. An order that finds no idle connection opens one,
+// up to `connections_max`, or else waits; the wait counts as latency. Not thread-safe.
 class Load {
  public:
-  // Told of each order once, when it has its last answer; `index` counts intended starts.
+  // Called once per order with its final result. `index` is its position in the schedule.
   using OnAnswer = std::function<void(size_t index, const Purchase&)>;
 
-  // `identity` makes the shoppers; clock gives the card's year.
+  // `identity` seeds the generated shoppers. `clock` provides the cards' expiry year and must
+  // outlive this object.
   Load(LoadConfig config, const base::Clock& clock, base::Random& identity);
   ~Load();
   Load(const Load&) = delete;
   Load& operator=(const Load&) = delete;
 
-  // Returns when every order has its answer or has been given up. The first intended start is at
-  // `start_us`. `tick` runs about every 100 ms; when it says false no further order starts.
+  // Runs the schedule from `start_us`, a steady_us() value, and returns when every order has a
+  // response or has been abandoned. Calls `tick` about every 100 ms and starts no more orders once
+  // it returns false. All callbacks run on the calling thread. Call at most once.
   absl::Status run(int64_t start_us, const OnAnswer& on_answer, const std::function<bool()>& tick);
 
   size_t connections_opened() const;

@@ -24,7 +24,7 @@ absl::Status lost(const char* what) {
   return absl::UnavailableError(std::string(what) + ": " + std::strerror(errno));
 }
 
-// The server is ours, but the names of headers have no case.
+// Returns the value of header `name`, compared case-insensitively, or an empty view.
 std::string_view header(std::string_view head, std::string_view name) {
   for (size_t at = head.find("\r\n"); at != head.npos; at = head.find("\r\n", at + 2)) {
     const std::string_view line = head.substr(at + 2);
@@ -44,7 +44,8 @@ std::optional<size_t> number(std::string_view text) {
   return value;
 }
 
-// An order's id is looked for, not parsed: this runs once an order on a machine under load.
+// Finds the order id by substring search. Parsing the JSON of every response would take CPU from
+// the platform under test.
 std::string order_id_in(std::string_view body) {
   const size_t at = body.find(kOrderId);
   if (at == body.npos) return "";
@@ -62,14 +63,14 @@ void read_problem(std::string_view body, LoadAnswer& answer) {
 absl::StatusOr<std::optional<LoadAnswer>> take_answer(std::string& bytes) {
   const size_t head_end = bytes.find("\r\n\r\n");
   if (head_end == bytes.npos) {
-    if (bytes.size() > kAnswerBytesMax) return absl::DataLossError("an endless answer");
+    if (bytes.size() > kAnswerBytesMax) return absl::DataLossError("the response header exceeds 1 MiB");
     return std::nullopt;
   }
   const std::string_view head(bytes.data(), head_end + 2);
   const auto status = head.starts_with("HTTP/1.1 ") ? number(head.substr(9)) : std::nullopt;
   const auto length = number(header(head, "Content-Length"));
   if (!status || !length || *length > kAnswerBytesMax) {
-    return absl::DataLossError("an answer that is not ours");
+    return absl::DataLossError("the response is not HTTP/1.1 with a valid Content-Length");
   }
   const size_t size = head_end + 4 + *length;
   if (bytes.size() < size) return std::nullopt;
@@ -87,14 +88,14 @@ absl::StatusOr<std::optional<LoadAnswer>> take_answer(std::string& bytes) {
 
 absl::StatusOr<LoadConnection> LoadConnection::open(const platform::Address& orchestrator) {
   platform::Fd socket(::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
-  if (!socket.open()) return lost("no socket");
+  if (!socket.open()) return lost("cannot create a socket");
   const int on = 1;
   setsockopt(socket.get(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
   sockaddr_in address{};
   address.sin_family = AF_INET;
   address.sin_port = htons(orchestrator.port);
   if (inet_pton(AF_INET, orchestrator.host.c_str(), &address.sin_addr) != 1) {
-    return absl::InvalidArgumentError(orchestrator.host + " is no IPv4 address");
+    return absl::InvalidArgumentError(orchestrator.host + " is not an IPv4 address");
   }
   if (connect(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0 &&
       errno != EINPROGRESS) {
@@ -108,7 +109,7 @@ absl::Status LoadConnection::flush() {
     const ssize_t sent = ::send(fd(), unsent_.data(), unsent_.size(), MSG_NOSIGNAL);
     if (sent < 0 && (errno == EAGAIN || errno == ENOTCONN)) return absl::OkStatus();
     if (sent < 0 && errno == EINTR) continue;
-    if (sent < 0) return lost("sending");
+    if (sent < 0) return lost("cannot send");
     unsent_.erase(0, static_cast<size_t>(sent));
   }
   return absl::OkStatus();
@@ -121,8 +122,14 @@ absl::StatusOr<std::optional<LoadAnswer>> LoadConnection::advance() {
     const ssize_t got = ::recv(fd(), buffer, sizeof buffer, 0);
     if (got < 0 && (errno == EAGAIN || errno == ENOTCONN)) break;
     if (got < 0 && errno == EINTR) continue;
-    if (got < 0) return lost("receiving");
-    if (got == 0) return absl::UnavailableError("the server closed the connection");
+    if (got < 0) return lost("cannot receive");
+    if (got == 0) {
+      // A complete response may arrive together with the end of the stream.
+      BOOKSTORE_ASSIGN_OR_RETURN(std::optional<LoadAnswer> last, take_answer(received_));
+      if (!last) return absl::UnavailableError("the server closed the connection");
+      last->closing = true;
+      return last;
+    }
     received_.append(buffer, static_cast<size_t>(got));
   }
   return take_answer(received_);

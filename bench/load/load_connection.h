@@ -8,26 +8,32 @@
 
 namespace bookstore::bench {
 
-// What the load generator reads of an answer: enough to count it, little enough to be cheap.
+// The parts of an HTTP response that the load generator needs. The rest is not parsed, to keep the
+// generator cheap.
 struct LoadAnswer {
   int status = 0;
-  std::string order_id;  // of a 2xx
-  std::string code;      // of a problem
-  bool closing = false;  // the server closes the connection after it
+  std::string order_id;  // Set for a 2xx response.
+  std::string code;  // Problem code of an error response.
+  bool closing = false;  // The server closes the connection after this response.
 };
-// The first whole answer of `bytes`, taken out of it; empty while it is not whole. Data of a
-// server that does not speak our HTTP is DataLoss.
+// Removes the first complete response from `bytes` and returns it, or returns nullopt if it is
+// still incomplete. Returns DataLoss unless the data is HTTP/1.1 with a Content-Length of at most 1
+// MiB.
 absl::StatusOr<std::optional<LoadAnswer>> take_answer(std::string& bytes);
 
-// One kept connection, non-blocking, with at most one request under way. Errors are final: close
-// it. The caller waits for the socket with epoll, edge-triggered for both directions.
+// A non-blocking HTTP keep-alive connection of the load generator, with at most one request in
+// flight. The caller polls fd() with edge-triggered epoll in both directions and must discard the
+// connection after any error. Not thread-safe.
 class LoadConnection {
  public:
+  // Starts connecting. The host must be a numeric IPv4 address.
   static absl::StatusOr<LoadConnection> open(const platform::Address& orchestrator);
 
   int fd() const { return socket_.get(); }
+  // Queues `request`; advance() writes it.
   void send(std::string request) { unsent_ = std::move(request); }
-  // Sends and receives what is possible now.
+  // Writes and reads as much as possible without blocking. Returns the response once it is
+  // complete, and nullopt before that.
   absl::StatusOr<std::optional<LoadAnswer>> advance();
 
  private:

@@ -1,6 +1,9 @@
 #include "bench/load/load.h"
 
+#include <arpa/inet.h>
 #include <gtest/gtest.h>
+#include <poll.h>
+#include <sys/socket.h>
 
 #include <map>
 #include <set>
@@ -12,7 +15,7 @@
 namespace bookstore::bench {
 namespace {
 
-TEST(TakeAnswer, WaitsForTheWholeOfIt) {
+TEST(ConsumeResponse, WaitsForCompleteResponse) {
   const std::string whole =
       "HTTP/1.1 202 Accepted\r\ncontent-length: 30\r\n\r\n{\"id\":\"ord_01ABC\",\"lines\":[1]}";
   std::string bytes;
@@ -31,7 +34,7 @@ TEST(TakeAnswer, WaitsForTheWholeOfIt) {
   EXPECT_EQ(bytes, "");
 }
 
-TEST(TakeAnswer, ReadsTheCodeOfAProblem) {
+TEST(ConsumeResponse, ParsesProblemCode) {
   std::string bytes =
       "HTTP/1.1 503 Unavailable\r\nConnection: close\r\nContent-Length: 21\r\n\r\n"
       "{\"code\":\"overloaded\"}";
@@ -41,13 +44,37 @@ TEST(TakeAnswer, ReadsTheCodeOfAProblem) {
   EXPECT_TRUE((*answer)->closing);
 }
 
-TEST(TakeAnswer, RefusesWhatIsNotHttp) {
+TEST(ConsumeResponse, RejectsNonHttpData) {
   std::string bytes = "SSH-2.0-nobody\r\n\r\n";
   EXPECT_FALSE(take_answer(bytes).ok());
 }
 
-// An orchestrator whose answers a test chooses.
-class LoadTest : public testing::Test {
+TEST(LoadConnection, ReturnsResponseThatArrivesWithEndOfStream) {
+  const platform::Fd listener(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  sockaddr_in local{};
+  local.sin_family = AF_INET;
+  local.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+  socklen_t length = sizeof local;
+  ASSERT_EQ(::bind(listener.get(), reinterpret_cast<sockaddr*>(&local), length), 0);
+  ASSERT_EQ(::listen(listener.get(), 1), 0);
+  ASSERT_EQ(::getsockname(listener.get(), reinterpret_cast<sockaddr*>(&local), &length), 0);
+  auto connection = LoadConnection::open({"127.0.0.1", ntohs(local.sin_port)});
+  ASSERT_TRUE(connection.ok()) << connection.status();
+  {
+    const platform::Fd server(::accept(listener.get(), nullptr, nullptr));
+    const std::string wire = "HTTP/1.1 503 Unavailable\r\nContent-Length: 2\r\n\r\n{}";
+    ASSERT_EQ(::send(server.get(), wire.data(), wire.size(), 0), std::ssize(wire));
+  }
+  pollfd hangup{connection->fd(), POLLRDHUP, 0};
+  ASSERT_EQ(::poll(&hangup, 1, 10'000), 1);
+  const auto response = connection->advance();
+  ASSERT_TRUE(response.ok() && response->has_value()) << response.status();
+  EXPECT_EQ((*response)->status, 503);
+  EXPECT_TRUE((*response)->closing);
+}
+
+// Runs the load generator against a fake orchestrator whose handler each test provides.
+class LoadGeneratorTest : public testing::Test {
  protected:
   using Handler = std::function<void(const std::shared_ptr<http::Exchange>&)>;
 
@@ -82,7 +109,7 @@ class LoadTest : public testing::Test {
   std::unique_ptr<http::Server> server_;
 };
 
-TEST_F(LoadTest, EveryOrderIsAShopperOfItsOwnWithAKeyOfItsOwn) {
+TEST_F(LoadGeneratorTest, EachOrderHasUniqueShopperAndIdempotencyKey) {
   std::set<std::string> keys, bodies;
   open([&](const std::shared_ptr<http::Exchange>& exchange) {
     keys.emplace(exchange->request().header("Idempotency-Key"));
@@ -100,9 +127,10 @@ TEST_F(LoadTest, EveryOrderIsAShopperOfItsOwnWithAKeyOfItsOwn) {
   }
 }
 
-// The point of an open loop: one connection, one stall of 50 ms at the first order, and the orders
-// that were to start in it are charged with what was left of it, although they were sent later.
-TEST_F(LoadTest, AStallIsChargedToEveryOrderThatShouldHaveStartedInIt) {
+// Checks that there is no coordinated omission. The only connection stalls for 50 ms on the first
+// order. Orders scheduled during the stall are sent after it, but their latency includes the rest
+// of the stall.
+TEST_F(LoadGeneratorTest, StallCountsAgainstEveryOrderScheduledDuringIt) {
   config_.connections_max = 1;
   int64_t stalled_until_us = 0;
   open([&](const std::shared_ptr<http::Exchange>& exchange) {
@@ -119,15 +147,15 @@ TEST_F(LoadTest, AStallIsChargedToEveryOrderThatShouldHaveStartedInIt) {
   }
 }
 
-TEST_F(LoadTest, ADoorThatIsShutGivesNoAnswer) {
+TEST_F(LoadGeneratorTest, StoppedServerYieldsStatusZero) {
   open([](const std::shared_ptr<http::Exchange>& exchange) { accept(*exchange); });
   server_->shutdown(base::Deadline::after(clock_, 1'000));
   for (const auto& [index, order] : run()) EXPECT_EQ(order.status, 0) << index;
 }
 
-TEST_F(LoadTest, WhoInsistsTriesAgainWithTheSameKey) {
+TEST_F(LoadGeneratorTest, RetriesWithSameIdempotencyKey) {
   config_.insist_ms = 10'000;
-  config_.rate_per_s = 10;  // one order
+  config_.rate_per_s = 10;  // Schedules a single order.
   std::vector<std::string> refusals;
   config_.on_refusal = [&](const Purchase& order) { refusals.push_back(order.code); };
   std::vector<std::string> keys;

@@ -10,7 +10,7 @@ namespace {
 
 constexpr base::DurationMs kLookEveryMs = 200;
 constexpr base::DurationMs kQueryMs = 10'000;
-constexpr size_t kIdsMax = 4'000;  // a query; the others wait for the next
+constexpr size_t kIdsMax = 4'000;  // Per query. The rest wait for a later one.
 constexpr int kClockReadings = 5;
 
 constexpr postgres::Statement kNow{
@@ -85,7 +85,7 @@ void OrderEnds::run() {
   }
 }
 
-// A failure is no news: the platform may be restarting, the next look comes soon.
+// Ignores query errors: the platform may be restarting, and the next poll retries.
 void OrderEnds::look() {
   std::vector<std::string> ids;
   {

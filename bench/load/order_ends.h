@@ -15,31 +15,38 @@
 
 namespace bookstore::bench {
 
-// Learns when orders end, from the rows that shoppers read: one query every 200 ms about all that
-// are still under way, instead of one request an order. The time of an end is the row's updated_at,
-// which is when the projection's transaction began: a few milliseconds before others can see it.
-// Any thread.
+// Polls the database for the outcomes of accepted orders, for the checkout benchmarks and the chaos
+// tests. One query every 200 ms covers all pending orders, which is cheaper than a request per
+// order.
+//
+// The time of an outcome is the row's updated_at. That is the start of the projection's
+// transaction, a few milliseconds before the outcome becomes visible.
+//
+// Thread-safe, except for start(), stop() and outcomes().
 class OrderEnds {
  public:
   struct End {
-    std::string state;  // terminal, or needs_attention
+    std::string state;  // A terminal state or needs_attention.
     std::string reason;
-    int64_t at_us = 0;  // of our steady clock
+    int64_t at_us = 0;  // Converted to steady_us() time.
   };
 
   OrderEnds(std::string database, const base::Clock& clock);
   ~OrderEnds();
 
-  // Compares the database's clock with ours, then starts to look.
+  // Estimates the offset of the database's clock from steady_us(), then starts the polling thread.
   absl::Status start();
+  // Adds an order to the pending set.
   void expect(std::string order_id);
-  // True when every expected order has ended; false at the deadline.
+  // Waits until no order is pending. Returns false if `deadline` passes first.
   bool wait_for_all(base::Deadline deadline);
   void stop();
 
+  // Returns the number of orders with an outcome.
   size_t ended() const;
+  // Returns the ids of the orders that are still pending.
   std::vector<std::string> missing() const;
-  // After stop().
+  // Returns the outcomes by order id. Call only after stop().
   const std::unordered_map<std::string, End>& ends() const { return ends_; }
 
  private:
@@ -48,9 +55,9 @@ class OrderEnds {
 
   const base::Clock& clock_;
   postgres::Pool pool_;
-  int64_t database_ahead_us_ = 0;  // database's wall clock minus our steady clock
+  int64_t database_ahead_us_ = 0;  // Database wall clock minus steady_us().
   std::thread thread_;
-  mutable std::mutex mutex_;  // guards what follows
+  mutable std::mutex mutex_;  // Guards the members below.
   std::condition_variable changed_;
   std::unordered_set<std::string> expected_;
   std::unordered_map<std::string, End> ends_;

@@ -26,7 +26,7 @@ namespace {
 constexpr char kSupervisor[] = "supervisor";
 constexpr base::DurationMs kProbeMs = 1'000;
 constexpr base::DurationMs kGoneMs = 10'000;
-// What starts tells nobody when it is ready, so it is asked this often.
+// Processes do not announce readiness, so it is polled at this interval.
 constexpr base::DurationMs kAskEveryMs = 20;
 
 std::string last_line(std::string text) {
@@ -52,8 +52,8 @@ absl::StatusOr<std::unique_ptr<OwnPlatform>> OwnPlatform::make(Config config,
                                                                const base::Clock& clock,
                                                                base::Random& random) {
   std::string folder = "/tmp/bookstore-own-XXXXXX";
-  if (mkdtemp(folder.data()) == nullptr) return absl::UnavailableError("cannot make " + folder);
-  // The database's user must get through.
+  if (mkdtemp(folder.data()) == nullptr) return absl::UnavailableError("cannot create " + folder);
+  // The PostgreSQL user must be able to traverse the folder.
   std::filesystem::permissions(folder, std::filesystem::perms(0755));
   BOOKSTORE_ASSIGN_OR_RETURN(const uint16_t port,
                              platform::choose_free_row(config.orchestrators, random));
@@ -89,7 +89,7 @@ absl::Status OwnPlatform::up(const std::vector<std::string>& environment) {
                                         std::to_string(config_.orchestrators),
                                         "--model",
                                         config_.model.string(),
-                                        "--owner",  // whoever stops us leaves nothing running
+                                        "--owner",  // The platform stops if this process dies.
                                         std::to_string(getpid())};
   if (config_.own_model) arguments.push_back("--own-model");
   if (config_.play) arguments.push_back("--play");
@@ -138,19 +138,19 @@ absl::Status OwnPlatform::kill_now(const std::string& process, int signal) {
   const pid_t pid = pid_of(process);
   const platform::Fd handle(pid > 0 ? static_cast<int>(syscall(SYS_pidfd_open, pid, 0)) : -1);
   if (!handle.open() || kill(pid, signal) != 0)
-    return absl::FailedPreconditionError(process + " does not run");
+    return absl::FailedPreconditionError(process + " is not running");
   killed_[process] = pid;
   pollfd event{handle.get(), POLLIN, 0};
   if (poll(&event, 1, kGoneMs) == 1) return absl::OkStatus();
-  return absl::DeadlineExceededError(process + " does not end");
+  return absl::DeadlineExceededError(process + " did not exit in time");
 }
 
 absl::Status OwnPlatform::freeze(const std::string& process, base::DurationMs duration_ms) {
   const pid_t pid = pid_of(process);
   if (pid <= 0 || kill(pid, SIGSTOP) != 0)
-    return absl::FailedPreconditionError(process + " does not run");
+    return absl::FailedPreconditionError(process + " is not running");
   std::this_thread::sleep_for(std::chrono::milliseconds(duration_ms));
-  if (kill(pid, SIGCONT) != 0) return absl::NotFoundError(process + " has ended meanwhile");
+  if (kill(pid, SIGCONT) != 0) return absl::NotFoundError(process + " exited while it was frozen");
   return absl::OkStatus();
 }
 

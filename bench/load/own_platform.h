@@ -19,55 +19,59 @@
 
 namespace bookstore::bench {
 
-// A platform in a folder of its own, started and stopped through the command line as a person
-// would, so that every process of it, the supervisor too, may be killed from here. One thread.
+// A platform in a temporary state folder, for benchmarks and chaos tests. It is started and stopped
+// through the command line, so any of its processes, including the supervisor, can be killed
+// without affecting the caller. Not thread-safe.
 class OwnPlatform {
  public:
   struct Config {
     std::filesystem::path model;
     bool own_model = false;
     int orchestrators = 2;
-    std::vector<std::string> environment = {};  // of all its processes: NAME=value, on top of ours
+    std::vector<std::string> environment = {};  // Extra NAME=value pairs for all processes.
     bool play = false;
   };
-  // Makes the folder and chooses ports; starts nothing.
+  // Creates the state folder and chooses the HTTP ports. Starts no process. `clock` must outlive
+  // the result.
   static absl::StatusOr<std::unique_ptr<OwnPlatform>> make(Config config, const base::Clock& clock,
                                                            base::Random& random);
-  // Stops it. The folder stays unless remove() was called.
+  // Stops the platform. Keeps the state folder unless remove() was called.
   ~OwnPlatform();
   OwnPlatform(const OwnPlatform&) = delete;
   OwnPlatform& operator=(const OwnPlatform&) = delete;
 
-  // For all its processes, from the next start on.
+  // Adds a NAME=value pair for all processes. Takes effect at the next up().
   void add_environment(std::string setting) { config_.environment.push_back(std::move(setting)); }
-  // From the next start on its operators may break it (`up --play`).
+  // Enables fault injection (`up --play`). Takes effect at the next up().
   void allow_play() { config_.play = true; }
-  // For the services, from the next start on; shoppers find the shop where it was.
+  // Assigns new ports to the services but keeps the public HTTP ports. Takes effect at the next
+  // up().
   absl::Status choose_other_ports(base::Random& random);
 
-  // `up --detach`: returns when it is ready, or with what it said. `environment` is of this start,
-  // on top of the configuration's.
+  // Runs `up --detach` and waits until the platform is ready. On failure, returns Unavailable with
+  // the command's last line of output. `environment` adds NAME=value pairs for this start only.
   absl::Status up(const std::vector<std::string>& environment = {});
   absl::Status down();
-  // The folder with all that is in it; after down().
+  // Deletes the state folder. Call after down().
   void remove();
 
   const platform::StateDir& state() const { return state_; }
   absl::StatusOr<platform::Endpoints> endpoints() const {
     return platform::running_endpoints(state_);
   }
-  // Every process by its name in `status`; the supervisor is "supervisor".
+  // Returns the names of all processes as `status` prints them, plus "supervisor".
   std::vector<std::string> processes() const;
-  // -1: it does not run.
+  // Returns the pid of `process`, or -1 if it is not running.
   pid_t pid_of(const std::string& process) const;
 
-  // Sends it the signal; returns when the process is gone.
+  // Sends `signal` to `process` and waits up to 10 s for it to exit.
   absl::Status kill_now(const std::string& process, int signal = SIGKILL);
-  // Stands still for so long, then goes on as if nothing had been.
+  // Suspends `process` with SIGSTOP, blocks for `duration_ms`, then resumes it.
   absl::Status freeze(const std::string& process, base::DurationMs duration_ms);
-  // Until a process that was killed is there again and can work (the supervisor: by `up`).
+  // Waits until `process` is ready, with a new pid if it was killed. For the supervisor, calls
+  // up().
   absl::Status wait_ready(const std::string& process, base::Deadline deadline);
-  // Until every orchestrator says that it can take orders.
+  // Waits until /readyz succeeds on every orchestrator.
   absl::Status wait_orchestrators(base::Deadline deadline);
 
  private:
@@ -83,7 +87,7 @@ class OwnPlatform {
   const platform::StateDir state_;
   const uint16_t http_port_;
   const base::Clock& clock_;
-  std::map<std::string, pid_t> killed_;  // the last pid of each that was
+  std::map<std::string, pid_t> killed_;  // Last killed pid of each process.
 };
 
 }  // namespace bookstore::bench

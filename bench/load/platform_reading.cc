@@ -22,7 +22,7 @@ constexpr postgres::Statement kUsed{
     "(SELECT wal_sync FROM pg_stat_wal) AS syncs, "
     "(pg_current_wal_insert_lsn() - '0/0')::bigint AS wal_bytes"};
 
-// A page that does not answer has no values: its service may be restarting.
+// Returns no values if the request fails, because the service may be restarting.
 MetricValues read_metrics(uint16_t port, const base::Clock& clock) {
   http::Client client("127.0.0.1", port, clock);
   const auto page =
@@ -79,7 +79,7 @@ absl::StatusOr<PlatformReading> read_platform(const platform::StateDir& state,
       reading.services[service.name].metrics =
           read_metrics(platform::readiness_port(service, endpoints), clock);
   }
-  // Not our descendants: with a platform of our own those are the services.
+  // Excludes child processes, which on a temporary platform are the services themselves.
   reading.services["bench"] = {
       getpid(), platform::own_cpu_time_ms(), platform::own_memory_bytes(), {}};
   return reading;

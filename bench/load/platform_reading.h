@@ -15,30 +15,34 @@
 
 namespace bookstore::bench {
 
-// Metric with its labels, as /metrics prints it → value.
+// Maps a time series, written with its labels as in /metrics, to its value.
 using MetricValues = std::map<std::string, double>;
+// Parses the Prometheus text format.
 MetricValues parse_metrics(const std::string& text);
-// The sum over all whose name is `name`, whatever their labels.
+// Returns the sum over all series of the metric `name`, or 0 if there are none.
 double sum_of(const MetricValues& values, const std::string& name);
 
-// What a platform has used up to a moment; two of them make the cost of what was between.
+// A sample of the platform's cumulative resource use. The checkout benchmarks subtract two samples
+// to get the cost of a run.
 struct PlatformReading {
   struct Service {
     pid_t pid = -1;
     uint64_t cpu_ms = 0;
-    uint64_t memory_bytes = 0;  // PSS, now
+    uint64_t memory_bytes = 0;  // Current proportional set size (PSS).
     MetricValues metrics;
   };
   struct Database {
-    int64_t commits = 0;       // transactions that wrote: transaction ids used
-    int64_t transactions = 0;  // all, also those that only read; up to a second late
-    int64_t syncs = 0;         // of the write-ahead log; up to a second late
+    int64_t commits = 0;  // Write transactions, counted by transaction ids.
+    int64_t transactions = 0;  // Includes read-only ones. Lags by up to a second.
+    int64_t syncs = 0;  // WAL syncs. Lags by up to a second.
     int64_t wal_bytes = 0;
   };
-  std::map<std::string, Service> services;  // `bench` is this process, `postgres` the server
+  std::map<std::string, Service> services;  // Includes "postgres" and this process, "bench".
   Database database;
 };
 
+// Samples the platform running in `state`. Fails if the database or the status file cannot be read.
+// A service whose /metrics is unreachable gets empty metrics.
 absl::StatusOr<PlatformReading> read_platform(const platform::StateDir& state,
                                               const platform::Endpoints& endpoints,
                                               postgres::Pool& pool, const base::Clock& clock);

@@ -9,7 +9,7 @@
 namespace bookstore::bench {
 namespace {
 
-TEST(ParseMetrics, ReadsWhatOurProcessesPrint) {
+TEST(ParseMetrics, ParsesPrometheusTextFormat) {
   const MetricValues values = parse_metrics(
       "# HELP bookstore_rpc_served_total Calls served.\n"
       "bookstore_rpc_served_total{method=\"Init\"} 12\n"
@@ -22,13 +22,13 @@ TEST(ParseMetrics, ReadsWhatOurProcessesPrint) {
   EXPECT_EQ(sum_of(values, "nothing"), 0);
 }
 
-TEST(CpuTime, GrowsAsAProcessWorks) {
+TEST(CpuTime, IncreasesWhileProcessIsBusy) {
   const uint64_t before_ms = platform::cpu_time_ms(getpid());
   const uint64_t own_ms = platform::own_cpu_time_ms();
   while (platform::own_cpu_time_ms() < own_ms + 50) {
   }
   EXPECT_GE(platform::cpu_time_ms(getpid()),
-            before_ms + 40);  // the kernel counts in ticks of 10 ms
+            before_ms + 40);  // The kernel counts in 10 ms ticks.
 }
 
 }  // namespace

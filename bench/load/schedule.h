@@ -7,21 +7,22 @@
 
 namespace bookstore::bench {
 
-// A stretch within a load that has a rate of its own.
+// A period within a load that has a different rate. `bench overload` uses it.
 struct Flood {
   base::DurationMs from_ms = 0;
-  base::DurationMs duration_ms = 0;  // 0: there is none
+  base::DurationMs duration_ms = 0;  // 0 means no burst.
   double rate_per_s = 0;
 };
 
-// When the orders of a load are due.
+// The start times of an open-loop load: a constant rate with an optional burst.
 struct Schedule {
   double rate_per_s = 0;
-  base::DurationMs duration_ms = 0;  // the flood's included
+  base::DurationMs duration_ms = 0;  // Includes the burst.
   Flood flood = {};
 
+  // Returns the total number of orders.
   size_t orders() const;
-  // After the first one.
+  // Returns the start of order `index`, relative to the start of the first order.
   int64_t due_us(size_t index) const;
 };
 

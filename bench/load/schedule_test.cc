@@ -14,11 +14,11 @@ std::vector<int> due_each_second(const Schedule& schedule) {
   return due;
 }
 
-TEST(Schedule, EachSecondHasItsRate) {
+TEST(Schedule, ConstantRateSchedulesSameCountEachSecond) {
   EXPECT_EQ(due_each_second({7, 3'000}), (std::vector{7, 7, 7}));
 }
 
-TEST(Schedule, AfterAFloodItGoesOnWithoutAPause) {
+TEST(Schedule, ResumesBaseRateImmediatelyAfterBurst) {
   const Flood flood{.from_ms = 1'000, .duration_ms = 2'000, .rate_per_s = 50};
   EXPECT_EQ(due_each_second({7, 5'000, flood}), (std::vector{7, 50, 50, 7, 7}));
 }

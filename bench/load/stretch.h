@@ -9,19 +9,21 @@
 
 namespace bookstore::bench {
 
-// What happened in some time of a load.
+// Order counts and latencies for one time interval of a load, usually one second.
 struct Stretch {
-  uint64_t due = 0;           // orders whose intended start lies in it
-  LatencyHistogram accepted;  // of those, from there to their 202
-  uint64_t completed = 0;     // in it, whenever they were due
+  uint64_t due = 0;  // Orders scheduled to start in the interval.
+  LatencyHistogram accepted;  // Latency until 202 of those that were accepted.
+  uint64_t completed = 0;  // Orders completed in the interval, whenever they started.
 
   double p99_ms() const { return static_cast<double>(accepted.quantile_us(0.99)) / 1'000.0; }
 };
 
+// Returns the combined statistics of `intervals`.
 Stretch joined(std::span<const Stretch> stretches);
 
-// How many of `seconds` pass before two in a row are as `usual` was: everybody accepted, and the
-// p99 at most twice as long. Nothing: it never was.
+// Returns the recovery time: the index of the first of two consecutive `seconds` in which all
+// orders were accepted and p99 was at most twice that of `baseline`. Returns nullopt if there is no
+// such pair.
 std::optional<size_t> seconds_until_normal(std::span<const Stretch> seconds, const Stretch& usual);
 
 }  // namespace bookstore::bench

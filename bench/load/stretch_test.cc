@@ -13,13 +13,13 @@ Stretch second_of(int accepted, int64_t each_ms) {
   return second;
 }
 
-TEST(Stretch, RefusalsMakeNoQuantileShorter) {
+TEST(IntervalStats, RejectedOrdersDoNotLowerPercentiles) {
   const Stretch both = joined(std::vector{second_of(98, 10), second_of(2, 80)});
   EXPECT_EQ(both.due, 200u);
   EXPECT_EQ(both.p99_ms(), 80);
 }
 
-TEST(Stretch, NormalIsWhenNobodyIsRefusedOrKeptWaitingAndItLasts) {
+TEST(IntervalStats, RecoveryRequiresTwoSecondsWithoutRejectionsOrHighLatency) {
   const Stretch good = second_of(100, 10), refusing = second_of(99, 10), slow = second_of(100, 21);
   EXPECT_EQ(seconds_until_normal(std::vector{good, good}, good), 0u);
   EXPECT_EQ(seconds_until_normal(std::vector{refusing, good, slow, good, good}, good), 3u);

@@ -10,12 +10,12 @@ namespace bookstore::bench {
 namespace {
 
 constexpr std::array<CoreShape, 5> kShapes = {{
-    {.name = "group-64", .description = "3 nodes, 64 proposals a step", .proposals = 64},
-    {.name = "group-64-together",
-     .description = "the same, proposed in one message",
+    {.name = "cluster-64", .description = "3 nodes, 64 proposals per step", .proposals = 64},
+    {.name = "cluster-64-batched",
+     .description = "3 nodes, 64 proposals in one message",
      .proposals = 64,
      .together = true},
-    {.name = "group-1", .description = "3 nodes, 1 proposal a step"},
+    {.name = "cluster-1", .description = "3 nodes, 1 proposal per step"},
     {.name = "rawnode-two-voters",
      .description = "BenchmarkRawNode/two-voters, 3 bytes",
      .nodes = 1,
@@ -27,7 +27,7 @@ constexpr std::array<CoreShape, 5> kShapes = {{
      .payload_bytes = 3},
 }};
 
-constexpr int kStepsBetweenLooks = 64;  // at the clock
+constexpr int kStepsBetweenLooks = 64;
 
 }  // namespace
 
@@ -39,7 +39,7 @@ CoreCost measure_core(const CoreShape& shape, double seconds) {
   const std::string payload(shape.payload_bytes, 'x');
   Group group(shape.nodes, shape.made_up_voters);
   const auto step = [&] { group.step(shape.proposals, payload, shape.together); };
-  for (int i = 0; i < kStepsBetweenLooks; ++i) step();  // buffers grow to their size
+  for (int i = 0; i < kStepsBetweenLooks; ++i) step();  // Warm-up: grows the buffers.
   const HeapUse before = heap_use();
   const double start_s = processor_s();
   double entries = 0;

@@ -5,27 +5,28 @@
 
 namespace bookstore::bench {
 
-// One way to load the consensus core in memory. etcd/raft is loaded in the same ways, under the
-// same names, by bench/etcd_raft.
+// A workload for the in-memory benchmark of the Raft core. bench/etcd_raft implements the same
+// workloads, under the same names, for etcd/raft.
 struct CoreShape {
   const char* name;
   const char* description;
-  int nodes = 3;      // real ones
-  int proposals = 1;  // before messages move
+  int nodes = 3;  // Excludes fake voters.
+  int proposals = 1;  // Per step, before messages are delivered.
   size_t payload_bytes = 256;
-  // Proposed in one message instead of each by itself.
+  // If true, all entries of a step are proposed in one message.
   bool together = false;
-  // etcd/raft's own BenchmarkRawNode: one node, and so many voters whose answers are made up.
+  // Number of additional voters whose responses are faked, as in etcd/raft's BenchmarkRawNode.
   int made_up_voters = 0;
 };
 std::span<const CoreShape> core_shapes();
 
-// Of a committed entry; the heap's part is that of each real node.
+// Throughput, and heap use per committed entry and real node.
 struct CoreCost {
-  double entries_per_s = 0;  // of processor time
+  double entries_per_s = 0;  // Per second of CPU time.
   double allocations = 0;
   double allocated_bytes = 0;
 };
+// Runs `workload` for `seconds` of CPU time after a warm-up.
 CoreCost measure_core(const CoreShape& shape, double seconds);
 
 }  // namespace bookstore::bench

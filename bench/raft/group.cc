@@ -28,7 +28,7 @@ Group::Group(int nodes, int made_up) {
   }
   members_.front()->node.campaign();
   settle();
-  BOOKSTORE_CHECK(members_.front()->node.core().role() == raft::Role::kLeader, "nobody leads");
+  BOOKSTORE_CHECK(members_.front()->node.core().role() == raft::Role::kLeader, "node 1 was not elected");
 }
 
 void Group::step(int proposals, std::string_view payload, bool together) {

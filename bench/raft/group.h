@@ -10,15 +10,16 @@
 
 namespace bookstore::bench {
 
-// A Raft group in one thread: logs in memory, messages handed over at once. What is left to measure
-// is the consensus core.
+// A single-threaded Raft cluster with in-memory logs and instant message delivery, so that `bench
+// raft` measures only the Raft core. Not thread-safe.
 class Group {
  public:
-  // The first of `nodes` leads when this returns. `made_up` more voters say yes to everything.
+  // Creates `nodes` nodes and elects the first as leader. `fake_voters` additional voters grant
+  // every vote and acknowledge every append.
   explicit Group(int nodes, int made_up = 0);
 
-  // The leader is told `proposals` payloads, in one call or each by itself, and messages move until
-  // every node has applied all of them.
+  // Proposes `payload` `proposals` times, in a single call if `batched`, and delivers messages
+  // until every node has applied all the entries.
   void step(int proposals, std::string_view payload, bool together);
 
  private:
@@ -27,13 +28,13 @@ class Group {
     raft::MemoryStorage storage;
     base::SeededRandom random;
     raft::Node node;
-    raft::Ready ready;  // kept for its memory
+    raft::Ready ready;  // Reused to avoid allocations.
     raft::Index applied = 0;
   };
   void settle();
   void deliver(raft::Message&& message);
   void work(Member& member);
-  // So that the logs stay as long as a real one's tail in memory.
+  // Keeps the log about as long as the in-memory tail of a production log.
   void compact(Member& member);
 
   std::vector<std::unique_ptr<Member>> members_;

@@ -7,8 +7,8 @@
 namespace bookstore::bench {
 namespace {
 
-// Written and read without a locked instruction: the counting must not be what is measured. Exact
-// while one thread allocates; the benches that count have only one.
+// Updated with a plain load and store, because an atomic increment would distort the measurement.
+// The benchmarks that read the counters are single-threaded.
 std::atomic<uint64_t> allocations;
 std::atomic<uint64_t> allocated_bytes;
 
@@ -25,7 +25,7 @@ HeapUse heap_use() {
 
 }  // namespace bookstore::bench
 
-// The array and nothrow forms end here too.
+// The array and nothrow forms call this one.
 void* operator new(std::size_t size) {
   bookstore::bench::add(bookstore::bench::allocations, 1);
   bookstore::bench::add(bookstore::bench::allocated_bytes, size);

@@ -4,7 +4,8 @@
 
 namespace bookstore::bench {
 
-// What this program has asked of the heap so far, on all threads. heap.cc replaces operator new.
+// Cumulative heap allocations of this process, for `bench raft`. They are counted by a replacement
+// of the global operator new, and are exact only while a single thread allocates.
 struct HeapUse {
   uint64_t allocations = 0;
   uint64_t bytes = 0;

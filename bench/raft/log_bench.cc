@@ -20,14 +20,14 @@ using order_executor::GroupLog;
 using Clock = std::chrono::steady_clock;
 
 constexpr size_t kPayloadBytes = 256;
-constexpr int kTurn = 25;             // syncs before the other one has its turn
-constexpr int kEntriesPerBatch = 64;  // of the log that is recovered
+constexpr int kTurn = 25;  // Syncs before switching between baseline and WAL.
+constexpr int kEntriesPerBatch = 64;  // For the log of the recovery benchmark.
 
 double seconds_since(Clock::time_point start) {
   return std::chrono::duration<double>(Clock::now() - start).count();
 }
 
-// The disk alone: what a log's batch weighs, written behind the one before and synced.
+// The baseline: sequentially writes and syncs blocks of the size of one WAL batch.
 class RawWriter {
  public:
   static absl::StatusOr<RawWriter> start(order_executor::Disk& disk, size_t bytes) {
@@ -43,7 +43,7 @@ class RawWriter {
   }
 
  private:
-  static constexpr uint64_t kSpace = 16 << 20;  // as a segment of the log
+  static constexpr uint64_t kSpace = 16 << 20;  // The size of a WAL segment.
   RawWriter(std::unique_ptr<DiskFile> file, size_t bytes)
       : file_(std::move(file)), bytes_(bytes, 'x') {}
   std::unique_ptr<DiskFile> file_;
@@ -51,7 +51,8 @@ class RawWriter {
   uint64_t offset_ = 0;
 };
 
-// Threads that propose and wait; whoever owns the member takes what has come in meanwhile.
+// Simulates closed-loop writers. Each thread requests one entry and waits for its completion. The
+// thread that drives the Raft member takes the pending requests in batches.
 class Writers {
  public:
   explicit Writers(int count) {
@@ -66,13 +67,13 @@ class Writers {
     for (std::thread& thread : threads_) thread.join();
   }
 
-  // How many entries wait to be proposed; at least one.
+  // Blocks until a request is pending, then takes all pending requests and returns their number.
   uint64_t take() {
     std::unique_lock lock(mutex_);
     came_.wait(lock, [this] { return asked_ > taken_; });
     return asked_ - std::exchange(taken_, asked_);
   }
-  // All that was taken is durable and applied.
+  // Wakes the writers of all taken requests. Call once their entries are durable and applied.
   void answer() {
     {
       const std::lock_guard lock(mutex_);
@@ -91,9 +92,9 @@ class Writers {
     }
   }
 
-  std::mutex mutex_;  // guards all but the threads
+  std::mutex mutex_;  // Guards all members except `threads_`.
   std::condition_variable came_, answered_;
-  uint64_t asked_ = 0, taken_ = 0, done_ = 0;  // Invariant: done_ <= taken_ <= asked_
+  uint64_t asked_ = 0, taken_ = 0, done_ = 0;  // completed_ <= taken_ <= requested_
   bool stopped_ = false;
   std::vector<std::thread> threads_;
 };
@@ -110,7 +111,7 @@ absl::StatusOr<SyncRates> measure_one_writer(const LogBenchOptions& options) {
   };
   const uint64_t before = member->log().bytes;
   BOOKSTORE_RETURN_IF_ERROR(append());
-  // A raw file in the member's folder would be in its way at a restart, of which there is none.
+  // The extra file in the member's folder is harmless, because the member never restarts.
   BOOKSTORE_ASSIGN_OR_RETURN(RawWriter raw,
                              RawWriter::start(scratch.disk(), member->log().bytes - before));
   double raw_s = 0, log_s = 0;
@@ -149,7 +150,7 @@ absl::StatusOr<GroupCommit> measure_group_commit(const LogBenchOptions& options,
 
 namespace {
 
-// The log of a follower that was sent batches of entries until it weighs `bytes`.
+// Writes a follower's log of at least `bytes` bytes and returns its actual size.
 absl::StatusOr<uint64_t> write_log(order_executor::Disk& disk, uint64_t bytes) {
   raft::ConfState config;
   config.voters = {1, 2, 3};

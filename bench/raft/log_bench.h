@@ -7,22 +7,24 @@
 
 namespace bookstore::bench {
 
-// The executor's log on a real disk. `folder` is made and removed again.
+// Options of the benchmarks of the executor's WAL on a real disk. Each benchmark creates a
+// temporary folder under `folder` and deletes it afterwards.
 struct LogBenchOptions {
   std::string folder;
-  double seconds = 5;  // a measurement
+  double seconds = 5;  // Duration of each measurement.
   uint64_t recovered_bytes = uint64_t{1} << 30;
 };
 
-// One writer, and the disk without a log: they take turns, so that whatever else the disk does
-// meets both.
+// Throughput of a single writer and of the raw disk. The two are interleaved, so that background
+// I/O affects both alike.
 struct SyncRates {
-  double raw_per_s = 0;      // the same bytes written and synced by themselves
-  double appends_per_s = 0;  // appends of one entry
+  double raw_per_s = 0;  // Baseline: write and sync of the same number of bytes.
+  double appends_per_s = 0;  // Durable appends of one entry each.
 };
 absl::StatusOr<SyncRates> measure_one_writer(const LogBenchOptions& options);
 
-// Writers that each wait for their entry to be durable before the next; one thread syncs.
+// Throughput of concurrent writers that each wait until their entry is durable before proposing the
+// next. One thread syncs for all of them.
 struct GroupCommit {
   double entries_per_s = 0;
   double syncs_per_s = 0;
@@ -30,13 +32,13 @@ struct GroupCommit {
 };
 absl::StatusOr<GroupCommit> measure_group_commit(const LogBenchOptions& options, int writers);
 
-// A member's start: the whole log read, checked and in memory.
+// Time for a starting member to read, verify and load its whole log.
 struct Recovery {
   uint64_t bytes = 0;
   uint64_t entries = 0;
-  double cold_s = 0;       // from the disk
-  double warm_s = 0;       // from the page cache
-  double processor_s = 0;  // of that, what an idle machine would take
+  double cold_s = 0;  // With a cold page cache.
+  double warm_s = 0;  // With a warm page cache.
+  double processor_s = 0;  // CPU time of the warm run.
 };
 absl::StatusOr<Recovery> measure_recovery(const LogBenchOptions& options);
 

@@ -16,7 +16,7 @@ absl::StatusOr<std::unique_ptr<LoneMember>> LoneMember::start(order_executor::Di
   auto lone = std::make_unique<LoneMember>();
   Member::Config options;
   options.raft.id = 1;
-  options.snapshot_every = std::numeric_limits<raft::Index>::max() / 2;  // they are not measured
+  options.snapshot_every = std::numeric_limits<raft::Index>::max() / 2;  // Disables snapshots.
   std::vector<std::string> notes;
   BOOKSTORE_ASSIGN_OR_RETURN(lone->member_,
                              Member::start(disk, options, lone->machine_, lone->random_, notes));
@@ -26,7 +26,7 @@ absl::StatusOr<std::unique_ptr<LoneMember>> LoneMember::start(order_executor::Di
     BOOKSTORE_RETURN_IF_ERROR(lone->flush());
   }
   if (lone->member_->node().core().role() != raft::Role::kLeader) {
-    return absl::InternalError("the only member does not lead");
+    return absl::InternalError("the single node did not become leader");
   }
   return lone;
 }

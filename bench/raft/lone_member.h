@@ -8,13 +8,14 @@
 
 namespace bookstore::bench {
 
-// The only member of its group, leading: the production driver and log over a real disk, the disk's
-// part done on the caller's thread.
+// The leader of a single-node cluster, for the WAL benchmarks. It uses the production Raft driver
+// and storage on a real disk, with disk writes on the calling thread. Not thread-safe.
 class LoneMember {
  public:
+  // Bootstraps a cluster on the empty `disk` and elects the node. `disk` must outlive the result.
   static absl::StatusOr<std::unique_ptr<LoneMember>> start(order_executor::Disk& disk);
 
-  // One entry; it is durable and applied after the next flush().
+  // Proposes one entry. It is durable and applied after the next flush().
   absl::Status propose(std::string_view payload);
   absl::Status flush();
 

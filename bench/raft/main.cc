@@ -1,4 +1,4 @@
-// `./bookstore bench raft`: the consensus core in memory, the log on this disk.
+// `./bookstore bench raft`: benchmarks of the Raft core in memory and of the WAL on disk.
 #include <unistd.h>
 
 #include <algorithm>
@@ -18,17 +18,17 @@ namespace {
 constexpr char kHelp[] =
     "usage: ./bookstore bench raft [--peer] [--core | --log] [--seconds S] [--folder DIR] "
     "[--json]\n"
-    "  The consensus core: entries that three nodes in one thread commit a second, in memory, and\n"
-    "  what that takes of the heap. The log: entries a second and per fdatasync, beside what the\n"
-    "  disk does without a log; then the start of a member with 1 GiB of it.\n"
-    "  --peer        the same with etcd/raft, in turn (needs Go; fetches its module once)\n"
-    "  --core, --log one half only\n"
-    "  --seconds S   for each figure (default 3)\n"
-    "  --folder DIR  where the log is written (default: here); 1.1 GB for a moment\n"
-    "  --json        for programs\n"
-    "  Exit: 0 measured, 1 something failed, 2 wrong usage\n";
+    "  Core: throughput and heap use of three in-memory Raft nodes on one thread.\n"
+    "  Log: WAL entries per second and per fdatasync, with the raw disk as the baseline, and the\n"
+    "  recovery time of a 1 GiB log.\n"
+    "  --peer        also measure etcd/raft as a baseline (needs Go; downloads its module once)\n"
+    "  --core, --log run only that part\n"
+    "  --seconds S   duration of each measurement (default 3)\n"
+    "  --folder DIR  folder for the log (default: current folder); needs 1.1 GB temporarily\n"
+    "  --json        print JSON\n"
+    "  Exit code: 0 on success, 1 on error, 2 on invalid usage\n";
 
-constexpr int kRounds = 3;  // of the core, the median counts
+constexpr int kRounds = 3;  // Per core workload. The median is reported.
 constexpr int kWriters = 64;
 
 struct Options {
@@ -37,7 +37,7 @@ struct Options {
   bool json = false;
   double seconds = 3;
   std::string folder = ".";
-  std::string peer;  // the program
+  std::string peer;  // Path of the etcd/raft baseline. Empty skips it.
 };
 
 void progress(std::string_view what) {
@@ -53,7 +53,7 @@ CoreCost median(std::vector<CoreCost> rounds) {
   return *middle;
 }
 
-// Both in turn, so that what else the machine does meets both.
+// Alternates our core and the baseline, so that background load affects both alike.
 absl::StatusOr<CoreRow> measure_row(const CoreShape& shape, const Options& options) {
   std::vector<CoreCost> ours, peers;
   for (int round = 0; round < kRounds; ++round) {
@@ -97,7 +97,8 @@ absl::StatusOr<RaftReport> measure(const Options& options) {
   return report;
 }
 
-// 0: understood; else the exit code + 1.
+// Parses the command line into `options`. Returns 0 to run the benchmark, or else the exit code
+// plus 1.
 int parse(int argc, char** argv, Options& options) {
   for (int i = 1; i < argc; ++i) {
     const std::string_view argument = argv[i];
@@ -117,12 +118,12 @@ int parse(int argc, char** argv, Options& options) {
                options.seconds > 0 && options.seconds <= 600) {
       ++i;
     } else {
-      std::fprintf(stderr, "bench raft: %s %s: not understood\n%s", argv[i], value, kHelp);
+      std::fprintf(stderr, "bench raft: invalid option: %s %s\n%s", argv[i], value, kHelp);
       return 3;
     }
   }
   if (options.core || options.log) return 0;
-  std::fprintf(stderr, "bench raft: --core and --log leave nothing to measure\n");
+  std::fprintf(stderr, "bench raft: --core and --log are mutually exclusive\n");
   return 3;
 }
 

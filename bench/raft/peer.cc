@@ -16,7 +16,7 @@ absl::StatusOr<CoreCost> measure_peer(const std::string& program, const CoreShap
   const int status = output == nullptr ? -1 : ::pclose(output);
   if (read && status == 0) return cost;
   return absl::UnavailableError(
-      absl::StrCat("etcd/raft was not measured: ", command, " ended with status ", status));
+      absl::StrCat("etcd/raft was not measured: ", command, " exited with status ", status));
 }
 
 }  // namespace bookstore::bench

@@ -7,7 +7,8 @@
 
 namespace bookstore::bench {
 
-// The same measurement of etcd/raft by its own program (bench/etcd_raft), on one processor.
+// Runs `workload` on etcd/raft for `seconds` of CPU time on one CPU. `program` is the binary built
+// from bench/etcd_raft. Returns Unavailable if it fails.
 absl::StatusOr<CoreCost> measure_peer(const std::string& program, const CoreShape& shape,
                                       double seconds);
 

@@ -4,7 +4,8 @@
 
 namespace bookstore::bench {
 
-// Seconds that this thread has run: what else the machine does is not counted.
+// Returns the CPU time of the calling thread in seconds. Unlike wall time, it excludes other load
+// on the host.
 inline double processor_s() {
   timespec now{};
   clock_gettime(CLOCK_THREAD_CPUTIME_ID, &now);

@@ -19,10 +19,10 @@ std::string with_digits(double value, int digits) {
 
 std::string core_table(const std::vector<CoreRow>& rows) {
   const bool compared = rows.front().peer.has_value();
-  std::vector<std::string> header = {"consensus core, in memory, one thread", "entries/s",
+  std::vector<std::string> header = {"Raft core, in memory, one thread", "entries/s",
                                      "allocations", "bytes"};
   if (compared) {
-    for (const char* name : {"etcd/raft: entries/s", "allocations", "bytes", "ours is"}) {
+    for (const char* name : {"etcd/raft: entries/s", "allocations", "bytes", "speedup"}) {
       header.emplace_back(name);
     }
   }
@@ -42,27 +42,27 @@ std::string core_table(const std::vector<CoreRow>& rows) {
     cells.push_back(std::move(line));
   }
   return terminal::format_table(header, cells, false) +
-         "allocations and bytes: of the heap, per committed entry and node\n";
+         "allocations and bytes: heap use per committed entry and node\n";
 }
 
 std::string log_text(const LogReport& log) {
   const SyncRates& one = log.one_writer;
   const GroupCommit& many = log.many_writers;
   const std::vector<std::vector<Cell>> rows = {
-      {{"the disk alone, fdatasync/s"}, {rate(one.raw_per_s)}},
+      {{"raw disk, fdatasync/s"}, {rate(one.raw_per_s)}},
       {{"1 writer, entries/s"},
        {absl::StrCat(rate(one.appends_per_s), "  (", rate(100 * one.appends_per_s / one.raw_per_s),
-                     " % of the disk)")}},
+                     " % of the raw disk)")}},
       {{absl::StrCat(log.writers, " writers, entries/s")}, {rate(many.entries_per_s)}},
       {{absl::StrCat(log.writers, " writers, entries per fdatasync")},
        {with_digits(many.entries_per_sync(), 1)}},
       {{absl::StrCat("recovery of ", terminal::format_bytes(log.recovery.bytes), ", ",
                      log.recovery.entries, " entries")},
-       {absl::StrCat(with_digits(log.recovery.cold_s, 2), " s from the disk, ",
+       {absl::StrCat(with_digits(log.recovery.cold_s, 2), " s from disk, ",
                      with_digits(log.recovery.warm_s, 2), " s from the page cache, ",
-                     with_digits(log.recovery.processor_s, 2), " s of processor time")}},
+                     with_digits(log.recovery.processor_s, 2), " s of CPU time")}},
   };
-  return terminal::format_table({"log, on the disk", ""}, rows, false);
+  return terminal::format_table({"WAL on disk", ""}, rows, false);
 }
 
 json::Object cost_json(const CoreCost& cost) {
@@ -86,7 +86,7 @@ std::string to_json(const RaftReport& report) {
   if (!report.core.empty()) {
     json::Array core;
     for (const CoreRow& row : report.core) {
-      json::Object shape{{"shape", row.shape->name}, {"ours", cost_json(row.ours)}};
+      json::Object shape{{"workload", row.shape->name}, {"ours", cost_json(row.ours)}};
       if (row.peer) shape["etcd_raft"] = cost_json(*row.peer);
       core.push_back(std::move(shape));
     }
@@ -103,7 +103,7 @@ std::string to_json(const RaftReport& report) {
                                    {"recovered_entries", log.recovery.entries},
                                    {"recovery_from_disk_s", log.recovery.cold_s},
                                    {"recovery_from_cache_s", log.recovery.warm_s},
-                                   {"recovery_processor_s", log.recovery.processor_s}};
+                                   {"recovery_cpu_s", log.recovery.processor_s}};
   }
   return json::write(document) + "\n";
 }

@@ -9,10 +9,11 @@
 
 namespace bookstore::bench {
 
+// Results of one workload of the Raft core.
 struct CoreRow {
   const CoreShape* shape = nullptr;
   CoreCost ours;
-  std::optional<CoreCost> peer;  // etcd/raft's
+  std::optional<CoreCost> peer;  // etcd/raft, if it was measured.
 };
 
 struct LogReport {
@@ -22,7 +23,7 @@ struct LogReport {
   Recovery recovery;
 };
 
-// What was measured; either half may have been left out.
+// Results of `bench raft`. A part that was skipped is empty.
 struct RaftReport {
   std::vector<CoreRow> core;
   std::optional<LogReport> log;

@@ -39,7 +39,7 @@ class UnsyncedFile final : public DiskFile {
 absl::StatusOr<ScratchDisk> ScratchDisk::make(const std::string& parent) {
   std::string path = absl::StrCat(parent, "/raft-bench-XXXXXX");
   if (::mkdtemp(path.data()) == nullptr) {
-    return absl::UnavailableError(absl::StrCat("no folder for the log can be made in ", parent,
+    return absl::UnavailableError(absl::StrCat("cannot create a folder for the log in ", parent,
                                                ": ", std::strerror(errno), "; choose another with ",
                                                "--folder"));
   }
@@ -60,7 +60,7 @@ ScratchDisk::~ScratchDisk() {
 }
 
 absl::Status ScratchDisk::forget_cached_pages() {
-  ::sync();  // dirty pages cannot be dropped
+  ::sync();  // Dirty pages cannot be dropped.
   for (const auto& entry : std::filesystem::directory_iterator(path_)) {
     const int file = ::open(entry.path().c_str(), O_RDONLY | O_CLOEXEC);
     if (file < 0) return absl::InternalError(absl::StrCat("open ", entry.path().string()));

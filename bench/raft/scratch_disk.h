@@ -7,7 +7,8 @@
 
 namespace bookstore::bench {
 
-// A folder of its own below `parent` that goes with this value.
+// A Disk in a temporary folder under `parent`, for the WAL benchmarks. The destructor deletes the
+// folder.
 class ScratchDisk {
  public:
   static absl::StatusOr<ScratchDisk> make(const std::string& parent);
@@ -16,18 +17,18 @@ class ScratchDisk {
   ~ScratchDisk();
 
   order_executor::Disk& disk() { return *disk_; }
-  // What was read or written has to come from the disk again.
+  // Evicts the folder's files from the page cache, so that the next read goes to the disk.
   absl::Status forget_cached_pages();
 
  private:
   ScratchDisk(std::string path, std::unique_ptr<order_executor::PosixDisk> disk)
       : path_(std::move(path)), disk_(std::move(disk)) {}
 
-  std::string path_;  // empty: moved away
+  std::string path_;  // Empty after a move.
   std::unique_ptr<order_executor::PosixDisk> disk_;
 };
 
-// Another disk whose syncs are left out, to make a large log quickly.
+// Wraps a Disk and skips all syncs, to write a large log quickly. The wrapped Disk must outlive it.
 class UnsyncedDisk final : public order_executor::Disk {
  public:
   explicit UnsyncedDisk(order_executor::Disk& disk) : disk_(disk) {}

@@ -5,7 +5,8 @@
 
 namespace bookstore::bench {
 
-// {"mean", "low", "high"}: how every bench writes an interval.
+// Returns a confidence interval as {"mean", "low", "high"}, the format of `bench recommend` and
+// `bench search`.
 inline json::Object interval_json(const recommend::Interval& interval) {
   return {{"mean", interval.mean}, {"low", interval.low}, {"high", interval.high}};
 }

@@ -16,10 +16,10 @@ double mean(std::span<const double> values) {
   return sum / static_cast<double>(values.size());
 }
 
-// The middle 95 % of what `statistic` says of resampled places.
+// Returns `estimate` with the 2.5th and 97.5th percentiles of `statistic` over resampled indices.
 Interval bootstrap(size_t size, double whole, size_t resamples, uint64_t seed,
                    const std::function<double(const std::vector<size_t>&)>& statistic) {
-  BOOKSTORE_CHECK(size > 0 && resamples > 0, "nothing to draw from");
+  BOOKSTORE_CHECK(size > 0 && resamples > 0, "the bootstrap needs at least one value and one resample");
   base::SeededRandom random(seed);
   std::vector<double> drawn;
   std::vector<size_t> places(size);
@@ -71,7 +71,7 @@ Interval bootstrap_mean(std::span<const double> values, size_t resamples, uint64
 
 Interval bootstrap_gain(std::span<const double> a, std::span<const double> b, size_t resamples,
                         uint64_t seed) {
-  BOOKSTORE_CHECK(a.size() == b.size(), "the values come in pairs");
+  BOOKSTORE_CHECK(a.size() == b.size(), "paired samples differ in size");
   return bootstrap(a.size(), mean(a) / mean(b) - 1, resamples, seed, [&](const auto& places) {
     double sum_a = 0, sum_b = 0;
     for (const size_t place : places) {

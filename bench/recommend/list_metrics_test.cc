@@ -8,7 +8,7 @@
 namespace bookstore::recommend {
 namespace {
 
-TEST(ListMetrics, AgreeWithWhatIsWorkedOutByHand) {
+TEST(ListMetrics, MatchHandComputedValues) {
   const std::vector<Item> ranked = {7, 3, 9, 1};
   EXPECT_DOUBLE_EQ(recall_at(ranked, {3, 1, 5}, 4), 2.0 / 3);
   EXPECT_DOUBLE_EQ(recall_at(ranked, {3, 1, 5}, 3), 1.0 / 3);
@@ -17,16 +17,16 @@ TEST(ListMetrics, AgreeWithWhatIsWorkedOutByHand) {
   EXPECT_DOUBLE_EQ(ndcg_at(ranked, {3, 1, 5}, 4), gain / ideal);
 }
 
-TEST(ListMetrics, AGainMayBeAnyNumber) {
-  // By the definition: (7 / log2 3 + 1) / (7 + 1 / log2 3).
+TEST(ListMetrics, NdcgSupportsGradedGains) {
+  // By definition, (1 + 7 / log2(3)) / (7 + 1 / log2(3)).
   const double third = std::log2(3.0);
   EXPECT_NEAR(ndcg_of_gains(std::vector<double>{1, 7}, {1, 7}, 10),
               (1 + 7 / third) / (7 + 1 / third), 1e-12);
-  EXPECT_DOUBLE_EQ(ndcg_of_gains(std::vector<double>{0, 7}, {7}, 1), 0) << "below is not seen";
+  EXPECT_DOUBLE_EQ(ndcg_of_gains(std::vector<double>{0, 7}, {7}, 1), 0) << "ranks after k must not count";
   EXPECT_DOUBLE_EQ(ndcg_of_gains(std::vector<double>{0}, {}, 10), 0);
 }
 
-RC_GTEST_PROP(ListMetrics, AreOneWhenAllThatIsWantedComesFirstAndZeroWithoutAny, ()) {
+RC_GTEST_PROP(ListMetrics, AreOneForIdealRankingAndZeroWithoutRelevantItems, ()) {
   const auto wanted_number = *rc::gen::inRange<Item>(1, 15);
   std::set<Item> wanted;
   std::vector<Item> best, worst;
@@ -41,7 +41,7 @@ RC_GTEST_PROP(ListMetrics, AreOneWhenAllThatIsWantedComesFirstAndZeroWithoutAny,
   RC_ASSERT(recall_at(worst, wanted, k) == 0);
 }
 
-TEST(ListMetrics, AnIntervalHoldsItsMeanAndIsTheSameForTheSameSeed) {
+TEST(ListMetrics, BootstrapIntervalContainsMeanAndIsDeterministic) {
   std::vector<double> values, twice;
   for (int i = 0; i < 400; ++i) {
     values.push_back(i % 7);
@@ -53,11 +53,11 @@ TEST(ListMetrics, AnIntervalHoldsItsMeanAndIsTheSameForTheSameSeed) {
   EXPECT_NEAR(interval.high - interval.low, 2 * 1.96 * 2 / std::sqrt(400), 0.1);
   EXPECT_EQ(bootstrap_mean(values, 500, 1).low, interval.low);
   const Interval gain = bootstrap_gain(twice, values, 500, 1);
-  EXPECT_NEAR(gain.low, 1, 1e-9) << "pairs are drawn together";
+  EXPECT_NEAR(gain.low, 1, 1e-9) << "pairs must be resampled together";
   EXPECT_NEAR(gain.high, 1, 1e-9);
 }
 
-TEST(ListMetrics, AnIntervalNarrowsWithMoreValues) {
+TEST(ListMetrics, BootstrapIntervalNarrowsWithMoreValues) {
   std::vector<double> few, many;
   for (int i = 0; i < 1'000; ++i) (i < 20 ? few : many).push_back(i % 2);
   const Interval wide = bootstrap_mean(few, 2'000, 1), narrow = bootstrap_mean(many, 2'000, 1);

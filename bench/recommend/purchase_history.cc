@@ -18,16 +18,16 @@ namespace bookstore::recommend {
 namespace {
 
 constexpr double kReleasedLaterShare = 1.0 / 3;
-constexpr double kNewness = 6;  // added to the pull of a title on its first day
+constexpr double kNewness = 6;  // Popularity is multiplied by 1 + this at release.
 constexpr double kNewnessWeeks = 12;
 constexpr double kPullSigma = 1.2;
 constexpr size_t kMotifs = std::tuple_size_v<decltype(SubjectWords::nouns)>;
-constexpr double kThemeShare = 0.7;  // of a taste; the rest is anything of its subject
+constexpr double kThemeShare = 0.7;  // Otherwise any title of the theme's subject.
 constexpr size_t kTitlesPerAuthor = 4;
-constexpr size_t kTriesMax = 20;  // to choose a book that is out and not owned
+constexpr size_t kTriesMax = 20;  // Attempts to find a released, unowned book.
 
-// Distributions of our own: the standard's differ between libraries, and a seed must mean one
-// history everywhere.
+// Random distributions. Those of <random> differ between standard libraries, but a seed must
+// produce the same history everywhere.
 class Dice {
  public:
   explicit Dice(uint64_t seed) : random_(seed) {}
@@ -47,7 +47,7 @@ class Dice {
   base::SeededRandom random_;
 };
 
-// Titles with weights that do not change; drawn by binary search.
+// A set of titles with fixed weights, sampled by binary search over the cumulative weights.
 struct Pool {
   std::vector<Item> items;
   std::vector<double> sums;
@@ -66,10 +66,10 @@ struct Pool {
 struct Author {
   std::string name;
   size_t subject = 0, other_subject = 0;
-  size_t motif = 0;  // the first of the three nouns of a subject that this one keeps coming back to
+  size_t motif = 0;  // First of the three subject nouns that recur in this author's books.
 };
 
-// A theme of a subject: what some come for, again and again.
+// A theme within a subject that a buyer prefers.
 struct Taste {
   size_t subject = 0, motif = 0;
 };
@@ -124,7 +124,7 @@ class Shop {
     author_of_.resize(rule_.titles);
     uint32_t series = 0;
     while (titles_.size() < rule_.titles) {
-      // The square prefers the first writers: some write much.
+      // Squaring favours low indices, so that a few authors are prolific.
       const double at = dice_.uniform();
       const auto writer = static_cast<size_t>(at * at * static_cast<double>(authors));
       const bool is_series = dice_.chance(0.1);
@@ -193,11 +193,11 @@ class Shop {
     }
   }
 
-  // Who comes when, in the order of time.
+  // Returns the buyer and time of every order, in chronological order and still without titles.
   std::vector<BoughtOrder> planned_orders() {
     std::vector<BoughtOrder> orders;
     for (uint32_t buyer = 0; buyer < rule_.buyers; ++buyer) {
-      // Log-normal with that mean: many come once, some every month.
+      // Log-normal with mean `orders_mean`: many buyers order once, a few every month.
       const double mean = rule_.orders_mean * std::exp(dice_.normal() - 0.5);
       const auto visits = static_cast<size_t>(std::clamp(std::round(mean), 1.0, 60.0));
       for (size_t i = 0; i < visits; ++i) {
@@ -219,13 +219,13 @@ class Shop {
     return buyer;
   }
 
-  // One that is out and not owned, or nothing after some tries.
+  // Returns a released title that `buyer` does not own, or nullopt after kAttemptsMax attempts.
   std::optional<Item> choose(const Buyer& buyer, double week) {
     for (size_t i = 0; i < kTriesMax; ++i) {
       const Item item = wish(buyer);
       const Title& title = titles_[item];
       if (title.released_week > week || buyer.owned.contains(item)) continue;
-      // A pool's weights are of old titles: an old one gives way to newer ones of its pool.
+      // Pool weights exclude the boost for new titles, so rejection sampling applies it.
       if (!dice_.chance(newness(title, week) / (1 + kNewness))) continue;
       return item;
     }
@@ -258,7 +258,7 @@ class Shop {
     if (buyer.bought.empty()) return to_taste(buyer);
     const Item last = dice_.pick(buyer.bought);
     const Title& title = titles_[last];
-    const size_t next = last + 1;  // the volumes of a series lie side by side
+    const size_t next = last + 1;  // Volumes of a series have consecutive indices.
     if (title.series != 0 && next < titles_.size() && titles_[next].series == title.series) {
       return static_cast<Item>(next);
     }
@@ -277,7 +277,7 @@ class Shop {
 }  // namespace
 
 PurchaseHistory simulate(const HistoryRule& rule) {
-  BOOKSTORE_CHECK(rule.titles > 0 && rule.circles > 0 && rule.circle_titles > 0, "an empty shop");
+  BOOKSTORE_CHECK(rule.titles > 0 && rule.circles > 0 && rule.circle_titles > 0, "titles, circles and circle_titles must be positive");
   return Shop(rule).history();
 }
 

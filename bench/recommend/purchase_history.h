@@ -9,28 +9,29 @@
 
 namespace bookstore::recommend {
 
-// A made-up shop: titles, buyers, and what they bought week by week. Nothing in it knows of any
-// recommender. How a buyer chooses each book of an order:
-//   taste       0.30  one of the buyer's 1 to 4 themes (of 192, 8 a subject): mostly a title of
-//   that
-//                     theme, else of its subject, by its pull
-//   loyalty     0.20  an author of an earlier purchase: the next volume of a series, else by pull
-//   circle      0.20  the reading list of the buyer's circle (a club, a course): titles that share
-//   no
-//                     text, author or subject by design, so that no description gives them away
-//   bestseller  0.20  any title by its pull
-//   whim        0.10  any title, all alike
-// A title's pull is log-normal (a few sell very well) and seven times as strong when it is new,
-// fading over twelve weeks. Its text names its author and subjects, its author's few motifs, and in
-// a series the same hero; circles, pull and newness are in no text. Only what is out can be bought,
-// and nothing twice. A third of the titles comes out during the two years, so that some are new, or
-// not yet bought by anybody, when they are asked for. A buyer's number of orders has a long tail;
-// an order has 1 to 3 books.
+// Parameters of the synthetic purchase history on which `bench recommend` evaluates recommenders.
+// The simulation does not depend on any recommender. A buyer picks each book by one of five
+// mechanisms, with these default probabilities:
+// - taste, 0.30: one of the buyer's 1 to 4 themes (192 in all, 8 per subject). Usually a title of
+//   that theme, otherwise of its subject, weighted by popularity.
+// - loyalty, 0.20: the next volume of a series bought earlier, otherwise a title by the author of
+//   an earlier purchase, weighted by popularity.
+// - circle, 0.20: the reading list of the buyer's circle (a club or a course). The lists are
+//   random, so they cannot be inferred from text, author or subject.
+// - bestseller, 0.20: any title, weighted by popularity.
+// - random, 0.10: any title, uniformly.
+//
+// Popularity is log-normal. It is seven times as high at release, and the boost decays with a time
+// constant of twelve weeks. A title's text reveals its author, subjects, the author's motifs and
+// the hero of its series, but not circles, popularity or age. A third of the titles are released
+// during the two years, so the test set contains cold-start items. Buyers never buy an unreleased
+// title or the same title twice. The number of orders per buyer is long-tailed, and an order has 1
+// to 3 books.
 struct HistoryRule {
   size_t titles = 2'000;
   size_t buyers = 20'000;
   double weeks = 104;
-  double taste = 0.30, loyalty = 0.20, circle = 0.20, bestseller = 0.20;  // the rest is whim
+  double taste = 0.30, loyalty = 0.20, circle = 0.20, bestseller = 0.20;  // The rest is random.
   double orders_mean = 3.5;
   size_t circles = 60;
   size_t circle_titles = 25;
@@ -39,9 +40,9 @@ struct HistoryRule {
 
 struct Title {
   suggestions::Book book;
-  uint32_t series = 0;  // 0: none
+  uint32_t series = 0;  // 0 if not part of a series.
   uint32_t volume = 0;
-  double released_week = 0;  // 0: before the beginning
+  double released_week = 0;  // 0 if released before the simulation starts.
 };
 
 struct BoughtOrder {
@@ -51,11 +52,11 @@ struct BoughtOrder {
 };
 
 struct PurchaseHistory {
-  std::vector<Title> titles;        // an Item is a place here
-  std::vector<BoughtOrder> orders;  // in the order of time
+  std::vector<Title> titles;  // Indexed by Item.
+  std::vector<BoughtOrder> orders;  // In chronological order.
 };
 
-// The same rule gives the same history.
+// Generates the history. Deterministic for a given `config`.
 PurchaseHistory simulate(const HistoryRule& rule);
 
 }  // namespace bookstore::recommend

@@ -17,7 +17,7 @@ using recommend::Interval;
 using recommend::MethodResult;
 using recommend::StudyResult;
 
-constexpr size_t kBatch = 64;  // texts between two lines of progress
+constexpr size_t kBatch = 64;  // Texts between two progress updates.
 
 void print_json(const StudyResult& result, uint64_t seed) {
   json::Array methods;
@@ -49,8 +49,8 @@ std::string spread(const Interval& interval) {
 void print_table(const StudyResult& result) {
   terminal::Console console(stdout);
   console.line(absl::StrFormat(
-      "%d titles, %d buyers, %d orders, %d books bought; %d questions about the last weeks; "
-      "%.1f %% of what was then bought nobody had bought before",
+      "%d titles, %d buyers, %d orders, %d books bought; %d test queries; "
+      "%.1f %% of the test purchases are cold-start titles",
       result.titles, result.buyers, result.orders, result.purchases, result.queries,
       100 * result.cold_share));
   std::vector<std::vector<terminal::Cell>> rows;
@@ -70,10 +70,10 @@ void print_table(const StudyResult& result) {
                                  100 * gain.mean, 100 * gain.low, 100 * gain.high));
   };
   say_gain("item_to_item", result.gain);
-  say_gain("item_to_item of any pair", result.gain_over_any_pair);
+  say_gain("item_to_item (any pair)", result.gain_over_any_pair);
 }
 
-// The model's, with a line of progress.
+// Returns an encoder that uses `model` and prints its progress to `console`.
 recommend::Encode encode_with(const embedding::Model& model, terminal::Console& console) {
   return [&](const std::vector<std::string>& texts) {
     const base::SystemClock clock;

@@ -8,13 +8,14 @@ namespace bookstore::bench {
 struct BenchRecommendOptions {
   std::filesystem::path model;
   bool own_model = false;
-  uint64_t seed = 2;     // 1 and 3 are what the weights were chosen on
-  double loyalty = 0.2;  // the share of purchases that follow an author: recommend::HistoryRule
-  bool weigh = false;    // the weights on the validation slice instead of the comparison
+  uint64_t seed = 2;  // The weights were tuned on seeds 1 and 3.
+  double loyalty = 0.2;  // See recommend::HistoryConfig.
+  bool weigh = false;  // Grid-search the weights instead of comparing methods.
   bool as_json = false;
 };
 
-// `bench recommend`. 0: measured; 1: it could not be done.
+// Runs `bench recommend`, an offline comparison of recommenders on a synthetic purchase history.
+// Returns the exit code: 0 on success, 1 on error.
 int bench_recommend(const BenchRecommendOptions& options);
 
 }  // namespace bookstore::bench

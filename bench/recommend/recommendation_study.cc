@@ -63,7 +63,7 @@ MethodResult measure(std::string name, std::string parameters, const Recommender
   return result;
 }
 
-// One of the choices that a method is tuned by.
+// The best parameters found for a method, with their validation nDCG.
 template <class Parameters>
 struct Chosen {
   Parameters parameters;
@@ -126,7 +126,7 @@ struct World {
 };
 
 World make_world(const StudyRule& rule, const Encode& encode, const Say& say) {
-  say("making the history up");
+  say("generating the purchase history");
   PurchaseHistory history = simulate(rule.history);
   std::vector<std::string> texts;
   for (const Title& title : history.titles) texts.push_back(suggestions::book_text(title.book));
@@ -174,7 +174,7 @@ StudyResult study(const StudyRule& rule, const Encode& encode, const Say& say) {
   result.orders = history.orders.size();
   for (const BoughtOrder& order : history.orders) result.purchases += order.titles.size();
 
-  say("choosing the parameters of the baselines on the validation slice");
+  say("tuning the baselines on the validation set");
   const Training before(history, rule.validation_from);
   const auto validation =
       queries_of(history, rule.validation_from, rule.test_from, rule.queries_max / 2);
@@ -184,10 +184,10 @@ StudyResult study(const StudyRule& rule, const Encode& encode, const Say& say) {
   const auto any_pairs = choose_item_to_item(before, validation, rule.list, 1);
   const auto nearest = choose_nearest_weight(before, world.nearness, validation, rule.list);
 
-  say("asking the test slice");
+  say("evaluating on the test set");
   const Training training(history, rule.test_from);
   const auto test = queries_of(history, rule.test_from, rule.history.weeks, rule.queries_max);
-  BOOKSTORE_CHECK(!validation.empty() && !test.empty(), "a history too short to ask about");
+  BOOKSTORE_CHECK(!validation.empty() && !test.empty(), "the history has no validation or test queries");
   result.queries = test.size();
   result.cold_share = cold_share(training, test);
   const auto add = [&](std::string name, std::string parameters, const Recommender& recommender) {
@@ -199,7 +199,7 @@ StudyResult study(const StudyRule& rule, const Encode& encode, const Say& say) {
   add("item_to_item", describe(pairs.parameters), *item_to_item(training, pairs.parameters));
   add("item_to_item, any pair", describe(any_pairs.parameters),
       *item_to_item(training, any_pairs.parameters));
-  add("vectors", text("%g on the nearest", nearest.parameters),
+  add("vectors", text("nearest-neighbour weight %g", nearest.parameters),
       *by_vectors(training, world.nearness, nearest.parameters));
   add("ours", describe(CoPurchaseRule()) + "; " + describe(RankingRule()),
       *ours(training, world.nearness, {}, {}));
@@ -225,7 +225,7 @@ std::vector<std::pair<double, std::string>> weigh(const StudyRule& rule, const E
         describe(pairs) + "; " + describe(ranking));
   };
   const auto best = choose_item_to_item(before, validation, rule.list, CoPurchaseRule().buyers_min);
-  all.emplace_back(best.ndcg, "item to item alone: " + describe(best.parameters));
+  all.emplace_back(best.ndcg, "item-to-item only: " + describe(best.parameters));
   for (const double authors : {0.0, 0.5, 1.0, 2.0}) {
     for (const double vectors : {0.2, 0.4, 0.8}) {
       say(text("authors %g, vectors %g", authors, vectors));

@@ -1,4 +1,5 @@
-// The made-up shop and the way it is asked: what would make its figures worthless must not happen.
+// Tests of the synthetic history and the evaluation protocol, for errors that would invalidate the
+// results, such as data leakage.
 #include "bench/recommend/recommendation_study.h"
 
 #include <gtest/gtest.h>
@@ -14,7 +15,7 @@ HistoryRule small(uint64_t seed) {
   return {.titles = 200, .buyers = 600, .circles = 10, .circle_titles = 8, .seed = seed};
 }
 
-// A vector by the subject and the author: good enough to be of use.
+// A cheap stand-in for the embedding model: normalised counts of hashed character 4-grams.
 std::vector<std::vector<float>> by_words(const std::vector<std::string>& texts) {
   std::vector<std::vector<float>> vectors;
   for (const std::string& text : texts) {
@@ -30,7 +31,7 @@ std::vector<std::vector<float>> by_words(const std::vector<std::string>& texts) 
   return vectors;
 }
 
-TEST(PurchaseHistory, IsTheSameForTheSameSeedAndAnotherForAnother) {
+TEST(PurchaseHistory, DependsOnlyOnSeed) {
   const PurchaseHistory one = simulate(small(1)), again = simulate(small(1)),
                         two = simulate(small(2));
   ASSERT_EQ(one.orders.size(), again.orders.size());
@@ -41,7 +42,7 @@ TEST(PurchaseHistory, IsTheSameForTheSameSeedAndAnotherForAnother) {
             two.titles[0].book.title + two.titles[1].book.title);
 }
 
-TEST(PurchaseHistory, NobodyBuysWhatIsNotOutOrTheSameTwice) {
+TEST(PurchaseHistory, HasNoUnreleasedOrRepeatedPurchases) {
   for (uint64_t seed = 1; seed <= 5; ++seed) {
     const PurchaseHistory history = simulate(small(seed));
     std::map<uint32_t, std::set<Item>> shelves;
@@ -58,7 +59,7 @@ TEST(PurchaseHistory, NobodyBuysWhatIsNotOutOrTheSameTwice) {
   }
 }
 
-TEST(Study, AsksOnlyAboutTheSliceAndOnlyWhoBoughtBefore) {
+TEST(Study, QueriesCoverOnlyReturningBuyersInPeriod) {
   const PurchaseHistory history = simulate(small(1));
   const auto queries = queries_of(history, 50, 70, 10'000);
   ASSERT_FALSE(queries.empty());
@@ -70,8 +71,8 @@ TEST(Study, AsksOnlyAboutTheSliceAndOnlyWhoBoughtBefore) {
   EXPECT_EQ(queries_of(history, 50, 70, 10).size(), 10u);
 }
 
-// Nothing after the split teaches anybody: with all later orders gone every list is the same.
-TEST(Study, TheFutureTeachesNobody) {
+// Removing all orders after the split must not change any recommendation.
+TEST(Study, TrainingIgnoresOrdersAfterSplit) {
   const PurchaseHistory whole = simulate(small(3));
   PurchaseHistory past = whole;
   std::erase_if(past.orders, [](const BoughtOrder& order) { return order.week >= 60; });
@@ -96,7 +97,7 @@ TEST(Study, TheFutureTeachesNobody) {
   EXPECT_EQ(lists(all), lists(before));
 }
 
-TEST(Study, NobodyIsShownWhatTheyHaveOrWhatIsNotOut) {
+TEST(Study, RecommendersExcludeOwnedAndUnreleasedTitles) {
   const PurchaseHistory history = simulate(small(4));
   std::vector<std::string> texts;
   for (const Title& title : history.titles) texts.push_back(title.book.title);
@@ -120,7 +121,7 @@ TEST(Study, NobodyIsShownWhatTheyHaveOrWhatIsNotOut) {
   }
 }
 
-TEST(Study, SaysTheSameForTheSameSeed) {
+TEST(Study, IsDeterministicForSameSeed) {
   StudyRule rule{.history = small(5), .queries_max = 200, .resamples = 100};
   const auto silent = [](const std::string&) {};
   const StudyResult one = study(rule, by_words, silent), again = study(rule, by_words, silent);
@@ -130,7 +131,7 @@ TEST(Study, SaysTheSameForTheSameSeed) {
     EXPECT_EQ(one.methods[i].parameters, again.methods[i].parameters);
     EXPECT_GT(one.methods[i].coverage, 0);
   }
-  EXPECT_GT(one.cold_share, 0) << "no title is new in the test slice";
+  EXPECT_GT(one.cold_share, 0) << "the test set has no cold-start title";
 }
 
 }  // namespace

@@ -11,19 +11,19 @@ namespace bookstore::recommend {
 namespace {
 
 constexpr size_t kNearestKept = 300;
-constexpr size_t kAnchors = 50;              // as suggestions::Recommender for a customer
-constexpr size_t kNearAnchors = 20;          // as suggestions::Store
-constexpr size_t kNearPerSuggestion = 3;     // the same
-constexpr size_t kBoughtWithPerAnchor = 40;  // as suggestions::PurchaseStore
-constexpr size_t kByAuthorMax = 50;          // the same
-constexpr size_t kSellingMax = 40;           // the same
+constexpr size_t kAnchors = 50;  // As in suggestions::Recommender.
+constexpr size_t kNearAnchors = 20;  // As in suggestions::Store.
+constexpr size_t kNearPerSuggestion = 3;  // As in suggestions::Store.
+constexpr size_t kBoughtWithPerAnchor = 40;  // As in suggestions::PurchaseStore.
+constexpr size_t kByAuthorMax = 50;  // As in suggestions::PurchaseStore.
+constexpr size_t kSellingMax = 40;  // As in suggestions::PurchaseStore.
 
 bool may_be_shown(const PurchaseHistory& history, const Query& query, Item item) {
   return history.titles[item].released_week <= query.week &&
          std::find(query.owned.begin(), query.owned.end(), item) == query.owned.end();
 }
 
-// The best by score; titles with a score of 0 only where there are no others.
+// Returns the `limit` eligible titles with the highest scores. Ties go to the lower index.
 std::vector<Item> best(const PurchaseHistory& history, const Query& query,
                        const std::vector<double>& scores, size_t limit) {
   std::vector<Item> items;
@@ -119,7 +119,7 @@ class ByVectors final : public Recommender {
         sum += cosine;
         nearest = std::max(nearest, cosine);
       }
-      // Above 0, so that none is taken for unknown.
+      // Adding 1 keeps the score from being negative.
       scores[item] = 1 + nearest_weight_ * nearest +
                      (1 - nearest_weight_) * sum / static_cast<double>(anchors.size());
     }
@@ -216,7 +216,7 @@ class Ours final : public Recommender {
               {history_.titles[anchor].book.id, neighbours[i].buyers, neighbours[i].score});
     }
   }
-  // The first `most` of `items` that may be shown.
+  // Adds the first `limit` eligible titles of `items` as candidates, with their sales figures.
   void add_selling(const Query& query, const std::vector<Item>& items, size_t most,
                    std::map<Item, suggestions::Candidate>& found) const {
     size_t taken = 0;
@@ -235,7 +235,7 @@ class Ours final : public Recommender {
   const Neighbours neighbours_;
   const suggestions::RankingRule ranking_;
   std::unordered_map<std::string, Item> places_;
-  // What sells best first; buyers and demand are 0 where too few bought it.
+  // Titles are sorted by descending demand. Buyers and demand are 0 for titles with too few buyers.
   std::unordered_map<std::string, std::vector<Item>> by_author_;
   std::vector<Item> selling_;
   std::vector<int64_t> buyers_;
@@ -254,7 +254,8 @@ Training::Training(const PurchaseHistory& history, double end_week)
   for (const BoughtOrder& order : history.orders) {
     if (order.week >= end_week) continue;
     auto& shelf = shelves[order.buyer];
-    shelf.insert(shelf.end(), order.titles.begin(), order.titles.end());  // nothing twice
+    // The history has no repeats.
+    shelf.insert(shelf.end(), order.titles.begin(), order.titles.end());
     const double demand = suggestions::demand_of(order.week);
     for (const Item item : order.titles) {
       const bool first = buyers_[item]++ == 0;

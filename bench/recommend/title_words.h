@@ -5,7 +5,7 @@
 
 namespace bookstore::recommend {
 
-// What made-up books are about, and the words their titles and descriptions take from it.
+// A subject of the synthetic purchase history, with the nouns used in its titles and descriptions.
 struct SubjectWords {
   std::string_view name;
   std::array<std::string_view, 8> nouns;

@@ -1,5 +1,5 @@
-// What it costs to guard a call: admission and report, in good times, while a peer is spared, and
-// with several threads at one breaker.
+// Microbenchmark of resilience::Guard: admitting a call and reporting its outcome on one and two
+// threads, and rejecting a call at an open breaker.
 #include <benchmark/benchmark.h>
 
 #include "resilience/guard.h"

@@ -30,7 +30,8 @@ constexpr postgres::Statement kCopy{
 constexpr postgres::Statement kRemove{
     "DELETE FROM suggestions.book_embedding WHERE model_revision = $1"};
 
-// Some vectors under a revision of their own, with an index; gone with the object.
+// A subset of the vectors, copied to a temporary model revision and indexed. The destructor deletes
+// the copies and the index.
 class Copy {
  public:
   Copy(postgres::Pool& pool, const std::string& conninfo, int64_t vectors)
@@ -41,7 +42,7 @@ class Copy {
 
   const std::string& revision() const { return revision_; }
   absl::Status make(const std::string& from, int64_t vectors) {
-    BOOKSTORE_RETURN_IF_ERROR(remove());  // of a run that was cut short
+    BOOKSTORE_RETURN_IF_ERROR(remove());  // Cleans up after an interrupted run.
     BOOKSTORE_ASSIGN_OR_RETURN(const auto copied,
                                pool_.query(kCopy, {from, revision_, vectors}, deadline()));
     if (copied.affected() < vectors)
@@ -74,7 +75,7 @@ struct Answers {
 
 using Ask = std::function<absl::StatusOr<std::vector<Near>>(const std::vector<float>&)>;
 
-// Twice, and only the second time counts.
+// Runs all queries twice and measures only the second pass; the first warms the caches.
 absl::StatusOr<Answers> ask_all(const std::vector<std::vector<float>>& questions, const Ask& ask) {
   Answers answers;
   std::vector<double> taken_ms;
@@ -94,6 +95,8 @@ absl::StatusOr<Answers> ask_all(const std::vector<std::vector<float>>& questions
   return answers;
 }
 
+// Returns the recall of `approximate` against `exact`. A hit that ties with the last exact
+// neighbour counts as correct.
 double recall(const Answers& found, const Answers& exact) {
   size_t right = 0, all = 0;
   for (size_t i = 0; i < exact.near.size(); ++i) {
@@ -137,7 +140,7 @@ absl::Status bench_crossover(postgres::Pool& pool, const std::string& conninfo,
     std::puts(json::write(json::Object{{"crossover", std::move(report)}}).c_str());
     return absl::OkStatus();
   }
-  terminal::Console(stdout).table({"vectors", "comparing all", "by index", "its recall@10"}, rows);
+  terminal::Console(stdout).table({"vectors", "exact scan", "index", "index recall@10"}, rows);
   return absl::OkStatus();
 }
 

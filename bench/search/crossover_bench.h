@@ -8,10 +8,12 @@
 
 namespace bookstore::bench {
 
-// From how many vectors on the index is quicker than comparing with all: copies vectors of
-// `revision` under revisions of their own, asks `questions` (vectors of that model) both ways, one
-// after another, and takes the copies away again. The catalogue must have as many books as the
-// largest step.
+// Measures the number of vectors at which the vector index becomes faster than an exact scan
+// (`bench search --crossover`) and prints the results to stdout.
+//
+// For each size from 1,000 to 20,000, copies that many vectors of model `revision` to a temporary
+// revision, runs `queries` (embeddings of the same model; must not be empty) sequentially with both
+// methods, and deletes the copies. Returns FailedPrecondition if the catalogue has too few vectors.
 absl::Status bench_crossover(postgres::Pool& pool, const std::string& conninfo,
                              const std::string& revision,
                              const std::vector<std::vector<float>>& questions, bool as_json);

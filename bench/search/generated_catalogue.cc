@@ -13,10 +13,11 @@ namespace {
 using std::string;
 using Words = std::vector<string>;
 
-// What a language writes titles with: {a}djective, {n}oun, {p}lace, {f}irst name.
+// Title patterns and word lists of one language. Patterns contain the placeholders {a}djective,
+// {n}oun, {p}lace and {f}irst name.
 struct Language {
   string code;
-  int share;  // of a hundred books
+  int share;  // Percentage of all books.
   Words titles, adjectives, nouns, first_names, last_names;
 };
 
@@ -94,7 +95,7 @@ const Words kPlaces = {"Lisbon",   "Kyoto",     "Marrakesh", "Tallinn",  "Valpar
                        "Zanzibar", "Edinburgh", "Samarkand", "Montréal", "Penang",     "Tbilisi",
                        "Galway",   "Patagonia", "Bruges",    "Isfahan",  "Salvador",   "Hanoi"};
 
-// What a book is about: the shop's subjects, and the people, matters and turns of its description.
+// The subjects of a genre and the phrases from which its descriptions are assembled.
 struct Genre {
   Words subjects, heroes, matters, turns, tones;
 };
@@ -189,7 +190,7 @@ const std::vector<Genre>& genres() {
   return all;
 }
 
-// Uniform choices from one stream; each book draws from a stream of its own.
+// Draws uniformly distributed values from a seeded generator. Each book uses its own Sampler.
 class Draw {
  public:
   explicit Draw(uint64_t seed) : random_(seed) {}
@@ -301,7 +302,7 @@ catalogue::Book GeneratedCatalogue::next() {
   book.subjects.push_back(draw.of(genre.subjects));
   const string& other = draw.of(draw.of(genres()).subjects);
   if (other != book.subjects[0]) book.subjects.push_back(other);
-  // One book in a thousand has it, so that filters meet a rare subject too.
+  // Adds a rare subject (0.1% of books) so that benchmarks cover a highly selective filter.
   if (draw.between(1, 1'000) == 1) book.subjects.push_back("first editions");
   book.description = description_of(genre, draw);
   book.price = {"EUR", 95 + 100 * draw.between(5, 60)};

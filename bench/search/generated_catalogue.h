@@ -8,14 +8,14 @@
 
 namespace bookstore::bench {
 
-// Books that nobody wrote, for measuring a large shop: plausible titles, authors, series, subjects,
-// descriptions, prices and stock in six languages, each with an ISBN of its own. The same seed
-// gives the same books, and the first n of them are the same however many follow.
+// Generates synthetic books for benchmarks of a large catalogue: plausible titles, authors,
+// subjects, descriptions, prices and stock in six languages, each with a unique ISBN. The sequence
+// depends only on the seed, so a smaller catalogue is a prefix of a larger one. Not thread-safe.
 class GeneratedCatalogue {
  public:
   explicit GeneratedCatalogue(uint64_t seed) : random_(seed) {}
 
-  // The next one: "gen_0000001", "gen_0000002" …
+  // Returns the next book. Ids are "gen_0000001", "gen_0000002" and so on.
   catalogue::Book next();
 
  private:
@@ -23,11 +23,11 @@ class GeneratedCatalogue {
   int64_t count_ = 0;
 };
 
-// One line of a catalogue's CSV file, with its end.
+// Formats `book` as one line of a catalogue CSV file, including the newline.
 std::string csv_line(const catalogue::Book& book);
-// The line that names the columns.
+// Returns the CSV header line, including the newline.
 std::string csv_header();
-// Header and `titles` lines on stdout; the exit code.
+// Prints the header and `titles` books to stdout. Returns the process exit code.
 int print_catalogue(int64_t titles, uint64_t seed);
 
 }  // namespace bookstore::bench

@@ -11,7 +11,7 @@
 namespace bookstore::bench {
 namespace {
 
-TEST(GeneratedCatalogue, EveryLineIsABookThatTheImporterTakes) {
+TEST(GeneratedCatalogue, EveryLineRoundTripsThroughCsvParser) {
   GeneratedCatalogue generated(1);
   std::string text = csv_header();
   std::vector<catalogue::Book> books;
@@ -33,7 +33,7 @@ TEST(GeneratedCatalogue, EveryLineIsABookThatTheImporterTakes) {
   }
 }
 
-TEST(GeneratedCatalogue, ASeedNamesItsBooks) {
+TEST(GeneratedCatalogue, SameSeedGeneratesSameBooks) {
   GeneratedCatalogue one(7), same(7), other(8);
   bool differs = false;
   for (int i = 0; i < 100; ++i) {
@@ -44,7 +44,7 @@ TEST(GeneratedCatalogue, ASeedNamesItsBooks) {
   EXPECT_TRUE(differs);
 }
 
-TEST(GeneratedCatalogue, BooksAreManyKindsAndHaveNumbersOfTheirOwn) {
+TEST(GeneratedCatalogue, BooksAreDiverseAndHaveUniqueIsbns) {
   GeneratedCatalogue generated(1);
   std::set<std::string> isbns, descriptions;
   std::map<std::string, int> languages, subjects;

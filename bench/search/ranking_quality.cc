@@ -10,7 +10,7 @@
 namespace bookstore::bench {
 namespace {
 
-constexpr int kMeant = 2;  // from this grade on a book must be found
+constexpr int kMeant = 2;  // Lowest grade that counts towards recall.
 
 double gain(int grade) {
   return std::exp2(grade) - 1;
@@ -21,7 +21,7 @@ int grade_of(const LabelledQuestion& question, const std::string& book) {
   return found == question.grades.end() ? 0 : found->second;
 }
 
-// "bk_1=3 bk_2=1" or "none"; false when it is anything else.
+// Parses "bk_1=3 bk_2=1" or "none". Returns false for any other input.
 bool read_grades(std::string_view text, std::map<std::string, int>& grades) {
   if (text == "none") return true;
   while (!text.empty()) {
@@ -49,7 +49,7 @@ absl::StatusOr<std::vector<LabelledQuestion>> read_questions(std::string_view te
     if (first == std::string_view::npos || second == std::string_view::npos ||
         !read_grades(line.substr(second + 1), question.grades)) {
       return absl::InvalidArgumentError(
-          absl::StrCat("line ", number, ": is not kind, question and book=grade … or none"));
+          absl::StrCat("line ", number, ": expected kind, query and 'book=grade …' or 'none', separated by tabs"));
     }
     question.kind = line.substr(0, first);
     question.text = line.substr(first + 1, second - first - 1);

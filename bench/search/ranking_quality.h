@@ -10,22 +10,24 @@
 
 namespace bookstore::bench {
 
-// A question and the books that answer it, with a grade from 1 (related) to 3 (meant). None: it has
-// no answer, and ndcg() and recall() have no sense.
+// A query with relevance judgements, used by `bench search` to measure ranking quality. `grades`
+// maps book ids to 1 (related), 2 (relevant) or 3 (the intended book). It is empty if no book is
+// relevant; ndcg() and recall() are then meaningless.
 struct LabelledQuestion {
   std::string kind;
   std::string text;
   std::map<std::string, int> grades;
 };
 
-// Lines of "kind<TAB>question<TAB>book=grade book=grade …" or "…<TAB>none"; '#' begins a comment.
-// InvalidArgument with the line's number.
+// Parses lines of the form "kind<TAB>query<TAB>book=grade book=grade …" or
+// "kind<TAB>query<TAB>none". Skips empty lines and lines that start with '#'. Returns
+// InvalidArgument with the line number if a line is malformed.
 absl::StatusOr<std::vector<LabelledQuestion>> read_questions(std::string_view text);
 
-// Of the first `depth` answers. nDCG with gain 2^grade - 1 (Burges et al. 2005); recall counts the
-// books of grade 2 and 3.
+// Returns the nDCG of the first `depth` results, with gain 2^grade - 1 (Burges et al. 2005).
 double ndcg(const LabelledQuestion& question, const std::vector<std::string>& answers,
             size_t depth);
+// Returns the fraction of the books of grade 2 or 3 that appear in the first `depth` results.
 double recall(const LabelledQuestion& question, const std::vector<std::string>& answers,
               size_t depth);
 

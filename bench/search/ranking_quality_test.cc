@@ -9,7 +9,7 @@ namespace {
 
 const LabelledQuestion kQuestion{"title", "dune", {{"a", 3}, {"b", 1}}};
 
-TEST(RankingQuality, AFileIsReadAndAWrongLineIsNamed) {
+TEST(RankingQuality, ParsesQueriesAndReportsMalformedLineNumber) {
   const auto read =
       read_questions("# comment\n\ntitle\tdune\ta=3 b=1\nisbn\t978 0\tc=2\nx\t?\tnone");
   ASSERT_TRUE(read.ok()) << read.status();
@@ -23,17 +23,17 @@ TEST(RankingQuality, AFileIsReadAndAWrongLineIsNamed) {
         << line;
 }
 
-TEST(RankingQuality, TheBestOrderHasOneAndNothingHasZero) {
+TEST(RankingQuality, NdcgIsOneForIdealOrderAndZeroWithoutRelevantResults) {
   EXPECT_DOUBLE_EQ(ndcg(kQuestion, {"a", "b"}, 10), 1);
   EXPECT_DOUBLE_EQ(ndcg(kQuestion, {"x", "y"}, 10), 0);
   EXPECT_DOUBLE_EQ(ndcg(kQuestion, {}, 10), 0);
-  // By the definition: (7 / log2 3 + 1) / (7 + 1 / log2 3).
+  // Expected value from the definition: (7 / log2 3 + 1) / (7 + 1 / log2 3).
   const double third = std::log2(3.0);
   EXPECT_NEAR(ndcg(kQuestion, {"b", "a"}, 10), (1 + 7 / third) / (7 + 1 / third), 1e-12);
-  EXPECT_DOUBLE_EQ(ndcg(kQuestion, {"x", "a"}, 1), 0) << "below the depth is not seen";
+  EXPECT_DOUBLE_EQ(ndcg(kQuestion, {"x", "a"}, 1), 0) << "results beyond the depth must be ignored";
 }
 
-TEST(RankingQuality, RecallCountsWhatIsMeant) {
+TEST(RankingQuality, RecallCountsOnlyGradesTwoAndThree) {
   EXPECT_DOUBLE_EQ(recall(kQuestion, {"b", "a"}, 10), 1);
   EXPECT_DOUBLE_EQ(recall(kQuestion, {"b", "a"}, 1), 0);
 }

@@ -52,7 +52,7 @@ constexpr postgres::Statement kPrices{
     "SELECT percentile_disc($1::float8[]) WITHIN GROUP (ORDER BY price_minor)::text AS prices, "
     "count(*) AS books FROM catalogue.published_books"};
 
-// What a search is made of, without the processes around it.
+// Runs keyword search, vector search and rank fusion in this process, without the services.
 class Searcher {
  public:
   Searcher(postgres::Pool& words, postgres::Pool& meaning, const std::string& revision)
@@ -97,14 +97,15 @@ std::vector<terminal::Cell> interval_row(std::string name, const Interval& ndcg,
           {absl::StrFormat("%.3f  %.3f-%.3f", recall.mean, recall.low, recall.high)}};
 }
 
-// A file of questions may have too few of a kind for one of the halves.
+// Returns the bootstrap confidence interval of the mean. `values` may be empty because a small
+// query file can leave one of the two splits without queries.
 Interval interval_of(const std::vector<double>& values, uint64_t seed) {
   return values.empty() ? Interval{} : recommend::bootstrap_mean(values, kResamples, seed);
 }
 
-// How near the nearest book is to questions that have an answer and to those that have none, and
-// which of them got one: what the least likeness of an answer (catalogue/search/rank_fusion.cc) is
-// chosen by.
+// Reports, for queries with and without relevant books, how many returned results and the quantiles
+// of the nearest book's cosine similarity. The similarity thresholds in
+// catalogue/search/rank_fusion.cc are derived from these figures.
 absl::StatusOr<json::Object> refusals(Searcher& searcher, const embedding::Model& model,
                                       const std::vector<LabelledQuestion>& questions,
                                       std::vector<std::vector<terminal::Cell>>& rows) {
@@ -126,13 +127,13 @@ absl::StatusOr<json::Object> refusals(Searcher& searcher, const embedding::Model
     const auto quantile = [&](double share) {
       return nearest[static_cast<size_t>(share * static_cast<double>(nearest.size() - 1))];
     };
-    const std::string name = with_answer ? "with an answer" : "without one";
+    const std::string name = with_answer ? "answerable" : "unanswerable";
     rows.push_back(
         {{name},
          {absl::StrFormat("%d of %d", answered, nearest.size())},
          {absl::StrFormat("%.2f  %.2f  %.2f", quantile(0.05), quantile(0.5), quantile(0.95))}});
-    report[name] = json::Object{{"questions", nearest.size()},
-                                {"answered", answered},
+    report[name] = json::Object{{"queries", nearest.size()},
+                                {"with_results", answered},
                                 {"nearest_p5", quantile(0.05)},
                                 {"nearest_p50", quantile(0.5)},
                                 {"nearest_p95", quantile(0.95)}};
@@ -140,7 +141,8 @@ absl::StatusOr<json::Object> refusals(Searcher& searcher, const embedding::Model
   return report;
 }
 
-// Every second question of a kind is for tuning; the others are reported.
+// Measures nDCG@10 and recall@10 of each search mode. Queries of each kind alternate between the
+// test split (index 1) and the tuning split (index 0).
 absl::Status quality(Searcher& searcher, const embedding::Model& model,
                      const std::vector<LabelledQuestion>& questions,
                      const BenchSearchOptions& options) {
@@ -164,8 +166,8 @@ absl::Status quality(Searcher& searcher, const embedding::Model& model,
     for (const int half : {1, 0}) {
       const Interval n = interval_of(ndcgs[half], options.seed);
       const Interval r = interval_of(recalls[half], options.seed);
-      rows.push_back(interval_row(name + (half == 1 ? "" : " (tuning half)"), n, r));
-      report[name + (half == 1 ? "" : "_tuning")] = json::Object{{"questions", ndcgs[half].size()},
+      rows.push_back(interval_row(name + (half == 1 ? "" : " (tuning split)"), n, r));
+      report[name + (half == 1 ? "" : "_tuning")] = json::Object{{"queries", ndcgs[half].size()},
                                                                  {"ndcg10", interval_json(n)},
                                                                  {"recall10", interval_json(r)}};
       double& best = mode == SearchMode::kHybrid ? hybrid[half] : best_single[half];
@@ -178,15 +180,15 @@ absl::Status quality(Searcher& searcher, const embedding::Model& model,
   const double gain = hybrid[1] / std::max(best_single[1], 1e-9) - 1;
   report["hybrid_over_better_single"] = gain;
   std::vector<std::vector<terminal::Cell>> refused;
-  BOOKSTORE_ASSIGN_OR_RETURN(report["refusals"], refusals(searcher, model, questions, refused));
+  BOOKSTORE_ASSIGN_OR_RETURN(report["thresholds"], refusals(searcher, model, questions, refused));
   if (options.as_json) {
     std::puts(json::write(report).c_str());
     return absl::OkStatus();
   }
   terminal::Console console(stdout);
   console.table({"mode", "nDCG@10, 95 % interval", "recall@10"}, rows);
-  console.line(absl::StrFormat("hybrid over the better of the other two: %+.1f %%", 100 * gain));
-  console.table({"questions", "answered", "nearest book: 5 %, 50 %, 95 %"}, refused);
+  console.line(absl::StrFormat("nDCG gain of hybrid over the best single mode: %+.1f %%", 100 * gain));
+  console.table({"queries", "with results", "top similarity: p5, p50, p95"}, refused);
   return absl::OkStatus();
 }
 
@@ -195,7 +197,8 @@ struct Sample {
   std::vector<float> vector;
 };
 
-// Questions as people might ask them of this catalogue: a title, or what a description says first.
+// Samples `count` queries from the catalogue, alternating between titles and the first words of
+// descriptions.
 absl::StatusOr<std::vector<Sample>> sample(postgres::Pool& pool, const embedding::Model& model,
                                            size_t count, uint64_t seed) {
   BOOKSTORE_ASSIGN_OR_RETURN(
@@ -233,6 +236,7 @@ absl::StatusOr<std::vector<Selectivity>> selectivities(postgres::Pool& pool) {
   return all;
 }
 
+// Measures the recall@10 of vector search against an exact scan under one filter.
 absl::StatusOr<json::Object> measure_recall(Searcher& searcher, const std::vector<Sample>& samples,
                                             const Selectivity& selectivity,
                                             std::vector<terminal::Cell>& row) {
@@ -247,7 +251,7 @@ absl::StatusOr<json::Object> measure_recall(Searcher& searcher, const std::vecto
                                                     searcher.deadline()));
     short_answers += near.size() < truth.size();
     size_t found = 0;
-    // A book as near as the last one is as good as it.
+    // A hit that ties with the last exact neighbour counts as correct.
     for (const auto& hit : near)
       found += !truth.empty() && hit.similarity >= truth.back().similarity - kTie;
     total += truth.empty() ? 1 : static_cast<double>(found) / static_cast<double>(truth.size());
@@ -255,10 +259,10 @@ absl::StatusOr<json::Object> measure_recall(Searcher& searcher, const std::vecto
   const double mean =
       total / static_cast<double>(std::min(kRecallQuestions, std::max<size_t>(1, samples.size())));
   row = {{selectivity.name}, {absl::StrFormat("%.4f", mean)}, {std::to_string(short_answers)}};
-  return json::Object{{"recall10", mean}, {"short_answers", short_answers}};
+  return json::Object{{"recall10", mean}, {"incomplete_results", short_answers}};
 }
 
-// Closed loop: each client asks its next question when it has an answer.
+// Runs a closed-loop load test: each client sends its next query when the previous one completes.
 absl::StatusOr<LatencyHistogram> load(const BenchSearchOptions& options,
                                       const std::function<absl::Status(size_t)>& ask) {
   std::vector<std::vector<int64_t>> taken_us(static_cast<size_t>(options.clients));
@@ -288,6 +292,7 @@ absl::StatusOr<LatencyHistogram> load(const BenchSearchOptions& options,
   return all;
 }
 
+// Implements `--scale`: measures recall per filter selectivity, then latency and throughput.
 absl::Status scale(Searcher& searcher, postgres::Pool& pool, const embedding::Model& model,
                    const BenchSearchOptions& options) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto samples, sample(pool, model, kLoadQuestions, options.seed));
@@ -300,12 +305,12 @@ absl::Status scale(Searcher& searcher, postgres::Pool& pool, const embedding::Mo
     BOOKSTORE_ASSIGN_OR_RETURN(recalls[selectivity.name],
                                measure_recall(searcher, samples, selectivity, rows.emplace_back()));
   }
-  if (!options.as_json) console.table({"filter", "recall@10", "answers too short"}, rows);
+  if (!options.as_json) console.table({"filter", "recall@10", "incomplete results"}, rows);
   rows.clear();
   const auto run = [&](const std::string& name,
                        const std::function<absl::Status(const Sample&)>& ask) -> absl::Status {
     const auto one = [&](size_t i) { return ask(samples[i % samples.size()]); };
-    for (size_t i = 0; i < samples.size(); ++i) BOOKSTORE_RETURN_IF_ERROR(one(i));  // warm
+    for (size_t i = 0; i < samples.size(); ++i) BOOKSTORE_RETURN_IF_ERROR(one(i));  // Warm-up.
     BOOKSTORE_ASSIGN_OR_RETURN(const LatencyHistogram histogram, load(options, one));
     const auto ms = [&](double share) {
       return static_cast<double>(histogram.quantile_us(share)) / 1'000.0;
@@ -328,9 +333,9 @@ absl::Status scale(Searcher& searcher, postgres::Pool& pool, const embedding::Mo
     return searcher.answer(SearchMode::kHybrid, asked.question, asked.vector).status();
   }));
   if (!options.as_json) {
-    console.table({"load", "p50", "p99", "answers"}, rows);
+    console.table({"load", "p50", "p99", "throughput"}, rows);
     console.line(std::to_string(options.clients) +
-                 " clients, each with one question at a time; embedding of the question excluded");
+                 " clients, one query in flight each; query embedding time excluded");
     return absl::OkStatus();
   }
   std::puts(json::write(json::Object{{"clients", options.clients},
@@ -350,13 +355,13 @@ absl::Status run_bench(const BenchSearchOptions& options) {
   }
   if (!options.precision.empty()) platform.precision = options.precision;
   if (options.model.empty())
-    return absl::FailedPreconditionError("needs --model DIR; './bookstore bench' gives it");
+    return absl::FailedPreconditionError("--model DIR is required; './bookstore bench' sets it");
   BOOKSTORE_ASSIGN_OR_RETURN(
       const auto model,
       embedding::load_chosen(
           {.folder = options.model, .own = options.own_model, .precision = platform.precision}));
   const base::SystemClock clock;
-  // As the services have them: one the orchestrator's for words, one for meaning.
+  // Uses separate pools for keyword search and vector search, as the services do.
   postgres::Pool words(postgres::pool_for_searches(platform.database), clock);
   postgres::Pool pool(postgres::pool_for_searches(platform.database), clock);
   Searcher searcher(words, pool, model.revision());
@@ -372,7 +377,7 @@ absl::Status run_bench(const BenchSearchOptions& options) {
     return bench_crossover(pool, platform.database, model.revision(), questions, options.as_json);
   }
   const auto file = options.questions.empty()
-                        ? platform::project_root() / "bench/search/questions.tsv"
+                        ? platform::project_root() / "bench/search/queries.tsv"
                         : options.questions;
   BOOKSTORE_ASSIGN_OR_RETURN(const std::string text, base::read_file(file));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto questions, read_questions(text));

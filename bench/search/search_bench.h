@@ -8,22 +8,23 @@
 
 namespace bookstore::bench {
 
+// Command-line options of `bench search`.
 struct BenchSearchOptions {
   std::filesystem::path state = platform::default_state_folder();
-  std::string database;             // empty: the running platform's
-  std::filesystem::path questions;  // empty: bench/search/questions.tsv
+  std::string database;  // libpq URL; empty uses the running platform's database.
+  std::filesystem::path questions;  // Empty uses bench/search/queries.tsv.
   std::filesystem::path model;
   bool own_model = false;
-  std::string precision;   // empty: the platform's
-  bool scale = false;      // recall and latency instead of quality
-  bool crossover = false;  // or from how many vectors on an index pays
+  std::string precision;  // Empty uses the running platform's precision.
+  bool scale = false;  // Measure index recall and latency instead of ranking quality.
+  bool crossover = false;  // Measure the size at which the index beats an exact scan.
   int clients = 8;
-  int seconds = 10;  // of each load
+  int seconds = 10;  // Duration of each load test.
   uint64_t seed = 1;
   bool as_json = false;
 };
 
-// `bench search`. 0: measured; 1: it could not be done.
+// Runs `bench search` and prints the results. Returns 0 on success and 1 on error.
 int bench_search(const BenchSearchOptions& options);
 
 }  // namespace bookstore::bench

@@ -1,7 +1,7 @@
-// Marked card numbers and codes go through the real platform in every way that a client may send
-// them, wrong fields and dying processes too. Then whatever the platform left is searched: what it
-// answered, its metrics, logs, order log and snapshots, the database's files (with its WAL) and a
-// dump of it, core dumps.
+// Checks that card data never leaks. Sends canary card numbers and security codes through a real
+// platform in every way that a client might, including in the wrong fields and while processes
+// crash. Then scans the responses, metrics, logs, Raft log and snapshots, database files (including
+// the WAL), a database dump and process memory, and checks that no core dump was written.
 #include <gmock/gmock.h>
 #include <signal.h>
 #include <sys/resource.h>
@@ -28,7 +28,7 @@ constexpr char kCode[] = "7391";
 std::string output_of(const std::string& command) {
   std::string output;
   FILE* pipe = popen(command.c_str(), "r");
-  BOOKSTORE_CHECK(pipe != nullptr, "no shell");
+  BOOKSTORE_CHECK(pipe != nullptr, "popen() failed");
   char chunk[1 << 16];
   while (const size_t got = fread(chunk, 1, sizeof chunk, pipe)) output.append(chunk, got);
   EXPECT_EQ(pclose(pipe), 0) << command;
@@ -45,7 +45,7 @@ class Canary : public RunningPlatform {
  protected:
   static void SetUpTestSuite() {
     if (!TestPlatform::reason_to_skip().empty()) return;
-    const rlimit unlimited{RLIM_INFINITY, RLIM_INFINITY};  // the services inherit it
+    const rlimit unlimited{RLIM_INFINITY, RLIM_INFINITY};  // Inherited by the services.
     setrlimit(RLIMIT_CORE, &unlimited);
     TestPlatform::Settings settings;
     for (const auto& group : platform::service_groups()) {
@@ -56,13 +56,13 @@ class Canary : public RunningPlatform {
     start_platform(std::move(settings));
   }
 
-  // A number that nobody has used; from now on it is looked for.
+  // Returns a new random card number and registers it with the scanner.
   std::string marked() {
     const std::string number = cli::make_card_number(platform().random());
     scanner_.add_number(number);
     return number;
   }
-  // A checkout of a new shopper with a marked card and the marked code.
+  // Returns a checkout body for a new shopper, with a canary card number and kCode.
   std::string body(const TestBook& book = kPlenty, int64_t quantity = 1) {
     cli::Shopper buyer = shopper();
     buyer.card_number = marked();
@@ -101,7 +101,8 @@ class Canary : public RunningPlatform {
     return output_of(dump_program.substr(0, dump_program.find('\n')) + " '" +
                      platform().endpoints().database + "'");
   }
-  // Where the services would leave a core: they run in this process's folder.
+  // Lists the core dumps in `folder`. The services run in this process's working directory, so they
+  // would write theirs to the default folder.
   static std::vector<fs::path> cores(const fs::path& folder = ".") {
     std::vector<fs::path> files;
     for (const auto& entry : fs::directory_iterator(folder)) {
@@ -111,10 +112,11 @@ class Canary : public RunningPlatform {
     }
     return files;
   }
-  // Dies holding `number`, in a folder of its own, as a service would that may leave a core.
+  // Forks a child that aborts with `number` in memory, in a new temporary folder. Returns the
+  // folder, or an empty path if the child did not dump core.
   static fs::path core_of_a_process_that_holds(const std::string& number) {
     std::string folder = fs::temp_directory_path() / "canary-core-XXXXXX";
-    BOOKSTORE_CHECK(mkdtemp(folder.data()) != nullptr, "no folder");
+    BOOKSTORE_CHECK(mkdtemp(folder.data()) != nullptr, "mkdtemp() failed");
     const pid_t child = fork();
     if (child == 0) {
       if (chdir(folder.c_str()) != 0) _exit(1);
@@ -131,11 +133,11 @@ class Canary : public RunningPlatform {
   std::string answers_;
 };
 
-TEST_F(Canary, ACardNumberIsNowhere) {
+TEST_F(Canary, CardDataIsNotReturnedLoggedOrStored) {
   scanner_.add_code(kCode);
   const size_t cores_before = cores().size();
 
-  // Every way for an order to end, each to its end.
+  // Cover each checkout outcome: accepted, out of stock, invalid card and in review.
   std::vector<std::string> accepted;
   for (int i = 0; i < 5; ++i) {
     const http::Response answer = checkout(replaced(body(), kCode, "739"));
@@ -144,7 +146,7 @@ TEST_F(Canary, ACardNumberIsNowhere) {
   }
   EXPECT_EQ(checkout(replaced(body(kSoldOut), kCode, "739")).status, 409);
   for (const std::string& id : accepted) end_of(id);
-  EXPECT_EQ(checkout(body()).status, 422) << "a code of four digits is no Visa's";
+  EXPECT_EQ(checkout(body()).status, 422) << "a four-digit code is invalid for Visa";
   std::string wrong_digit = cli::make_card_number(platform().random());
   wrong_digit.back() = wrong_digit.back() == '9' ? '0' : static_cast<char>(wrong_digit.back() + 1);
   scanner_.add_number(wrong_digit);
@@ -157,7 +159,7 @@ TEST_F(Canary, ACardNumberIsNowhere) {
   const http::Response in_review = checkout(cli::checkout_body(doubtful, {kAlsoPlenty.id, 4}));
   EXPECT_EQ(text_of(in_review, "/status"), "in_review");
 
-  // In fields where no card number belongs, and in bodies that are none.
+  // Send card numbers in other fields, in malformed bodies, in headers and in URLs.
   for (const char* field :
        {R"("name":")", R"("email":")", R"("line1":")", R"("city":")", R"("book_id":")",
         R"("cvc":")", R"("shipping_class":")", R"("country":")", R"("postal_code":")"}) {
@@ -181,7 +183,7 @@ TEST_F(Canary, ACardNumberIsNowhere) {
   send("POST", "/v1/checkout", {{"Idempotency-Key", new_key()}},
        absl::StrCat(R"({"creditCard":{"number":")", marked(), R"(","cvv":")", kCode, R"("}})"));
 
-  // While processes die holding what they hold; each would leave a core, were it let.
+  // Crash each service that handles card data. SIGABRT dumps core unless the service disables it.
   for (const char* service : {"verification", "payment", "fraud", "executor", "orchestrator"}) {
     for (int i = 0; i < 3; ++i) checkout(body());
     ASSERT_TRUE(platform().kill_service(service, SIGABRT).ok()) << service;
@@ -189,7 +191,7 @@ TEST_F(Canary, ACardNumberIsNowhere) {
     ASSERT_TRUE(platform().wait_ready(service).ok()) << service;
   }
 
-  expect_nothing("answers", scanner_.find(answers_));
+  expect_nothing("responses", scanner_.find(answers_));
   for (const auto& group : platform::service_groups()) {
     for (const platform::ServiceName& service : group) {
       http::Client client("127.0.0.1", platform::readiness_port(service, platform().endpoints()),
@@ -202,18 +204,18 @@ TEST_F(Canary, ACardNumberIsNowhere) {
   sql("CHECKPOINT");
   expect_nothing("the database's files", scanner_.find_in_files(data_directory()));
   const std::string dumped = dump();
-  EXPECT_THAT(dumped, ::testing::HasSubstr(accepted.front())) << "the dump is of another database";
+  EXPECT_THAT(dumped, ::testing::HasSubstr(accepted.front())) << "dumped the wrong database";
   expect_nothing("a dump", scanner_.find(dumped));
   expect_nothing("logs, order log and snapshots", scanner_.find_in_files(platform().folder()));
-  EXPECT_EQ(cores().size(), cores_before) << "a core was left";
+  EXPECT_EQ(cores().size(), cores_before) << "a service dumped core";
 }
 
-// Nor in the memory of a process that had it, once the orders are through: not in what our code
-// freed and not in what gRPC received and sent.
-TEST_F(Canary, ACardNumberLeavesTheMemoryOfEveryProcess) {
-  // Searched after each, as the next order's buffers would cover what this one's left.
+// After an order finishes, its card number must not remain in any process's memory, including freed
+// memory and gRPC's send and receive buffers.
+TEST_F(Canary, CardNumberIsErasedFromProcessMemory) {
+  // Scan after every order, because the next order's buffers could overwrite a leak.
   for (int i = 0; i < 5; ++i) {
-    EXPECT_EQ(checkout(body()).status, 422) << "a code of four digits is no Visa's";
+    EXPECT_EQ(checkout(body()).status, 422) << "a four-digit code is invalid for Visa";
     const http::Response answer = checkout(replaced(body(), kCode, "739"));
     ASSERT_EQ(answer.status, 202) << answer.body;
     end_of(text_of(answer, "/id"));
@@ -225,8 +227,8 @@ TEST_F(Canary, ACardNumberLeavesTheMemoryOfEveryProcess) {
   }
 }
 
-// The same search of the same places finds a number that was put there.
-TEST_F(Canary, ANumberThatWasLeftIsFound) {
+// Positive control: the same scans detect a number that is planted on purpose.
+TEST_F(Canary, PlantedNumberIsDetected) {
   const std::string number = marked();
   EXPECT_THAT(scanner_.find_in_files(platform().folder()), IsEmpty());
   std::ofstream(platform().folder() / "logs/planted.log") << "card=" << number << "\n";
@@ -234,7 +236,7 @@ TEST_F(Canary, ANumberThatWasLeftIsFound) {
   fs::remove(platform().folder() / "logs/planted.log");
   EXPECT_THAT(scanner_.find_in_memory(getpid()), Not(IsEmpty())) << "memory";
 
-  // Three rows: a page of the WAL may end in the middle of one.
+  // Write three rows, because a WAL page boundary may split one of them.
   sql("CREATE TABLE orders.planted AS SELECT '" + number +
       "'::text AS card FROM generate_series(1, 3)");
   sql("CHECKPOINT");
@@ -247,8 +249,8 @@ TEST_F(Canary, ANumberThatWasLeftIsFound) {
   std::string pattern;
   std::getline(pattern_file, pattern);
   const fs::path core = core_of_a_process_that_holds(number);
-  if (pattern.starts_with('|') || pattern.starts_with('/')) return;  // cores go elsewhere here
-  ASSERT_FALSE(core.empty()) << "this machine leaves no cores, so their absence proves nothing";
+  if (pattern.starts_with('|') || pattern.starts_with('/')) return;  // Cores are written elsewhere.
+  ASSERT_FALSE(core.empty()) << "core dumps are disabled on this host, so the core dump check is ineffective";
   EXPECT_THAT(scanner_.find_in_files(core), Not(IsEmpty())) << "core";
   fs::remove_all(core);
 }

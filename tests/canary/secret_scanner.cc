@@ -26,8 +26,8 @@ std::string wide(const std::string& text, bool little_endian) {
   return bytes;
 }
 
-// The base64 of `text` as it stands in a longer text, `offset` bytes behind a multiple of three:
-// without the characters that neighbours have a part in.
+// Returns the base64 encoding of `text` when it starts `offset` bytes after a three-byte boundary
+// of a longer input. Omits the characters that depend on neighbouring bytes.
 std::string base64_within(const std::string& text, size_t offset) {
   static constexpr char kLetters[] =
       "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
@@ -41,6 +41,7 @@ std::string base64_within(const std::string& text, size_t offset) {
   return encoded.substr(offset == 0 ? 0 : offset + 1);
 }
 
+// Returns `digits` as packed BCD, two digits per byte.
 std::string packed(const std::string& digits) {
   std::string bytes;
   for (size_t i = 0; i + 1 < digits.size(); i += 2) {
@@ -60,7 +61,7 @@ void SecretScanner::add_number(const std::string& number) {
   forms_.push_back({"UTF-16, little", wide(number, true)});
   forms_.push_back({"UTF-16, big", wide(number, false)});
   forms_.push_back({"hexadecimal", base::to_hex(number)});
-  forms_.push_back({"packed", packed(number)});
+  forms_.push_back({"BCD", packed(number)});
   for (size_t offset = 0; offset < 3; ++offset) {
     forms_.push_back({"base64 + " + std::to_string(offset), base64_within(number, offset)});
   }
@@ -120,7 +121,7 @@ std::vector<std::string> SecretScanner::find_in_memory(pid_t process) const {
     memory.clear();
     memory.seekg(static_cast<std::streamoff>(from));
     memory.read(bytes.data(), static_cast<std::streamsize>(bytes.size()));
-    bytes.resize(static_cast<size_t>(memory.gcount()));  // less when it was given back meanwhile
+    bytes.resize(static_cast<size_t>(memory.gcount()));  // Short if unmapped meanwhile.
     searched += bytes.size();
     for (const std::string& form : find(bytes)) found.push_back(line.substr(0, 40) + ": " + form);
   }

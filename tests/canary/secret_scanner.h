@@ -9,24 +9,29 @@
 
 namespace bookstore::canary {
 
-// Looks for digits that should be nowhere, in every form in which a program may have left them: as
-// text, in groups, escaped, UTF-16, hexadecimal, packed two to a byte, base64 at each alignment.
+// Searches data for leaked card numbers and security codes; used by the canary test. Detects a
+// number as plain text, in groups of four (also URL-encoded), as UTF-16, hexadecimal, packed BCD,
+// and base64 at each alignment. Not thread-safe.
 class SecretScanner {
  public:
-  // A card number, digits only.
+  // Registers a card number. `number` must contain only digits.
   void add_number(const std::string& number);
-  // A security code is too short to look for alone: it is looked for beside its name.
+  // Registers a security code. It is too short to match alone, so it only matches after "cvc" or
+  // "cvv".
   void add_code(const std::string& code);
 
-  // Of each form found in `bytes`, its name; never the digits.
+  // Returns the name of each encoding found in `bytes`. The result never contains the digits.
   std::vector<std::string> find(std::string_view bytes) const;
-  // The same of every regular file under `folder` (or of the file itself), as "path: form".
-  // A file that goes away meanwhile is passed over; one that cannot be read is reported.
+  // Scans every regular file under `folder`, which may also be a single file. Returns one "path:
+  // encoding" per match. Skips files that are deleted during the scan, and reports unreadable
+  // files.
   std::vector<std::string> find_in_files(const std::filesystem::path& folder) const;
-  // The same of the memory that a running process may write to, freed memory too.
+  // Scans the writable memory of a running process, including freed memory. Returns one entry per
+  // match, or an error entry if the memory cannot be read.
   std::vector<std::string> find_in_memory(pid_t process) const;
 
  private:
+  // One encoding of a secret.
   struct Form {
     std::string name;
     std::string bytes;

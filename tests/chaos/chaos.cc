@@ -33,20 +33,21 @@ constexpr int kBroken = 2;
 constexpr base::DurationMs kReadyMs = 60'000;
 constexpr base::DurationMs kRestMs = 120'000;
 constexpr base::DurationMs kAuditMs = 60'000;
-constexpr int64_t kPromptUs = 2'000'000;  // a shopper waits that long without a second thought
-// A client gives up after this: the longest outage is shorter by far.
+constexpr int64_t kPromptUs = 2'000'000;  // Response time that is acceptable to a shopper.
+// Clients stop retrying after this time, which is much longer than any injected outage.
 constexpr base::DurationMs kInsistMs = 90'000;
 constexpr base::DurationMs kTryAgainMs = 400;
 constexpr base::DurationMs kLoadMaxMs = 3'600'000;
 constexpr base::DurationMs kMinuteMs = 60'000;
 constexpr int kBooks = 9;
 constexpr int kPlenty = 1'000'000;
-constexpr int kScarce = 100;  // soon sold out: from then on its orders end without a sale
+constexpr int kScarce = 100;  // Sells out early, so later orders for this book fail.
 
 std::string book_id(int number) {
   return absl::StrCat("chaos_", number);
 }
 
+// Returns the test catalogue as CSV. Book 0 has little stock; the others never sell out.
 std::string catalogue() {
   std::string csv =
       "id,isbn13,title,authors,year,language,subjects,description,price_minor,currency,stock\n";
@@ -61,6 +62,7 @@ void pause(base::DurationMs duration_ms) {
   std::this_thread::sleep_for(std::chrono::milliseconds(duration_ms));
 }
 
+// One run of the chaos test. Owns the platform, the load generator and the nemesis.
 class Chaos {
  public:
   explicit Chaos(const ChaosOptions& options)
@@ -91,23 +93,23 @@ class Chaos {
     return absl::OkStatus();
   }
 
-  // Stops the platform; its folder stays when something is left to look at.
+  // Stops the platform. Keeps its state folder after a failure or with --keep.
   void clean_up(bool all_well) {
     if (platform_ == nullptr) return;
     recorder_.reset();
     platform_->down().IgnoreError();
-    faults_.reset();  // with the disk that it has mounted
+    faults_.reset();  // Unmounts the small disk.
     if (all_well && !options_.keep)
       platform_->remove();
     else
-      console_.line("its data and logs stay in " + platform_->state().path().string());
+      console_.line("data and logs are kept in " + platform_->state().path().string());
   }
 
   bool sound() const { return book_.violations().empty(); }
   void tell();
 
  private:
-  // Without a seed, as they were asked for.
+  // Parses the fault specs in the given order and prepares the nemesis for them.
   absl::Status choose_victims() {
     std::vector<std::string> texts = options_.processes;
     if (texts.empty() && options_.minutes > 0) {
@@ -130,7 +132,7 @@ class Chaos {
     history_ = history::check(calls);
     if (history_->verdict != history::Verdict::kLinearizable)
       book_.violation_of(
-          "", "what clients heard of the executor: " + history::describe(*history_, false));
+          "", "executor history: " + history::describe(*history_, false));
     return absl::OkStatus();
   }
 
@@ -182,16 +184,17 @@ class Chaos {
 
   void note(const bench::Purchase& purchase) {
     ++posted_;
-    const bool sold_out = purchase.code == "out_of_stock";  // said before anything was promised
+    // Rejected before the order was accepted.
+    const bool sold_out = purchase.code == "out_of_stock";
     if (purchase.status == 202 || sold_out) {
       if (purchase.answered_us - purchase.intended_us <= kPromptUs) ++prompt_;
       if (sold_out) return;
       ends_->expect(purchase.order_id);
       return book_.accepted(purchase.order_id, purchase.intended_us, purchase.answered_us);
     }
-    book_.violation_at(purchase.intended_us, "an honest shopper heard " + described(purchase) +
-                                                 " in the end, after " +
-                                                 std::to_string(purchase.tries) + " tries");
+    book_.violation_at(purchase.intended_us, "a valid checkout ended with " + described(purchase) +
+                                                 " after " + std::to_string(purchase.tries) +
+                                                 " attempts");
   }
 
   absl::Status strike_all() {
@@ -210,7 +213,7 @@ class Chaos {
     return absl::OkStatus();
   }
 
-  // std::shuffle may give another order with another library.
+  // Fisher-Yates shuffle. std::shuffle is not reproducible across standard libraries.
   void shuffle() {
     for (size_t last = victims_.size(); last > 1; --last)
       std::swap(victims_[last - 1], victims_[choices_.below(last)]);
@@ -228,12 +231,13 @@ class Chaos {
     BOOKSTORE_RETURN_IF_ERROR(platform_->wait_orchestrators(deadline));
     const int64_t ready_us = bench::steady_us();
     book_.ready(ready_us);
-    console_.line(absl::StrCat("round ", round, ": ", struck.story, "; all is whole after ",
+    console_.line(absl::StrCat("round ", round, ": ", struck.story, "; recovered after ",
                                terminal::format_duration((ready_us - struck.over_us) / 1'000)));
     pause(options_.calm_ms);
     return absl::OkStatus();
   }
 
+  // Reloads the endpoints, which a fault may have changed.
   absl::Status find_again() {
     BOOKSTORE_ASSIGN_OR_RETURN(platform::Endpoints now, platform_->endpoints());
     if (now == endpoints_) return absl::OkStatus();
@@ -243,6 +247,7 @@ class Chaos {
     return absl::OkStatus();
   }
 
+  // Waits until no order is in flight, then runs the audit and the optional causality check.
   absl::Status look_at_rest() {
     BOOKSTORE_ASSIGN_OR_RETURN(const platform::Endpoints now, platform_->endpoints());
     postgres::Pool pool({.conninfo = now.database, .connections_max = 1}, clock_);
@@ -280,7 +285,7 @@ class Chaos {
   std::unique_ptr<history::Recorder> recorder_;
   std::optional<bench::OrderEnds> ends_;
   ChaosBook book_;
-  int64_t posted_ = 0, prompt_ = 0;  // of the load's thread, until it has ended
+  int64_t posted_ = 0, prompt_ = 0;  // Used only by the load thread until it is joined.
   std::optional<history::Report> history_;
   cli::AuditReport audit_;
   std::optional<cli::CausalityReport> causality_;
@@ -299,10 +304,10 @@ json::Object Chaos::to_json() const {
           {"orchestrators", options_.orchestrators},
           {"orders", posted_},
           {"accepted", book_.accepted_ids().size()},
-          {"answered_within_2_s", prompt_},
+          {"responses_within_2_s", prompt_},
           {"history", history_ ? json::Value(history::to_json(*history_)) : json::Value(nullptr)},
           {"faults", chaos_json(book_.rows())},
-          {"refusals", refusals},
+          {"retryable_errors", refusals},
           {"violations", violations},
           {"audit", audit_.to_json()}};
 }
@@ -312,14 +317,14 @@ void Chaos::tell() {
     std::puts(json::write(to_json()).c_str());
     return;
   }
-  console_.table({"fault", "times", "whole again", "at most", "longest pause", "accepted meanwhile",
-                  "violations", "refused meanwhile"},
+  console_.table({"fault", "count", "mean recovery", "max recovery", "longest stall",
+                  "accepted during fault", "violations", "errors during fault"},
                  chaos_cells(book_.rows()));
   for (const auto& [what, count] : book_.refusals())
-    console_.line(absl::StrCat("heard on the way: ", what, " x", count));
+    console_.line(absl::StrCat("retried after: ", what, " x", count));
   for (const std::string& what : book_.violations()) console_.line("VIOLATION: " + what);
   console_.line(absl::StrFormat(
-      "%d of %d orders were answered within 2 s (%.2f %%)", prompt_, posted_,
+      "%d of %d orders received a response within 2 s (%.2f %%)", prompt_, posted_,
       100.0 * static_cast<double>(prompt_) / static_cast<double>(std::max<int64_t>(posted_, 1))));
   if (history_) console_.line(std::string(absl::StripSuffix(describe(*history_, false), "\n")));
   if (causality_) console_.line(cli::causality_sentence(*causality_));

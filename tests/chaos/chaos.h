@@ -8,27 +8,28 @@
 
 namespace bookstore::chaos {
 
+// Options of `./bookstore chaos`, the Jepsen-style test that injects faults under checkout load.
 struct ChaosOptions {
   int rounds = 3;
-  int minutes = 0;    // not 0: instead of rounds, each in an order that `seed` decides
-  uint64_t seed = 0;  // 0: one is drawn
+  int minutes = 0;  // If not 0, runs for this long in shuffled rounds and ignores `rounds`.
+  uint64_t seed = 0;  // Seeds the fault order. 0 picks a random seed.
   double rate_per_s = 50;
   int orchestrators = 2;
-  std::vector<std::string> processes;  // who is struck in turn; empty: all; see victims.h
-  base::DurationMs calm_ms = 700;      // between "ready again" and the next death
-  std::filesystem::path history;       // of what clients hear of the executor; empty: none
+  std::vector<std::string> processes;  // Fault specs (fault_spec.h). Empty selects all.
+  base::DurationMs calm_ms = 700;  // Pause between recovery and the next fault.
+  std::filesystem::path history;  // File for the executor history. Empty: none is recorded.
   std::filesystem::path model;
   bool own_model = false;
-  bool keep = false;  // the folder, also when all went well
+  bool keep = false;  // Keeps the state folder even if the run passes.
   bool as_json = false;
   bool check_causality = false;
-  std::filesystem::path timelines;  // a ShiViz log of every accepted order; implies the check
+  std::filesystem::path timelines;  // ShiViz log of all accepted orders. Implies check_causality.
 };
 
-// `chaos`: every process is killed in turn, the supervisor and the database included, cut off,
-// slowed down or moved, while orders come in and their clients insist. On a platform of its own,
-// which it starts and removes. 0: every invariant holds; 1: it could not be done; 2: an invariant
-// is broken.
+// Starts a temporary platform and injects the selected faults one at a time (process kills,
+// including the supervisor and PostgreSQL, partitions, slow links and disks, address changes) while
+// clients place orders and retry them. Then audits the database and removes the platform.
+// Returns the exit code: 0 if every invariant holds, 1 if the run failed, 2 on a violation.
 int chaos(const ChaosOptions& options);
 
 }  // namespace bookstore::chaos

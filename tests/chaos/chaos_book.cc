@@ -36,7 +36,7 @@ const ChaosBook::Fault* ChaosBook::before(int64_t at_us) const {
 }
 
 ChaosBook::Row* ChaosBook::row(const Fault* fault) {
-  const std::string name = fault != nullptr ? fault->name : "before any";
+  const std::string name = fault != nullptr ? fault->name : "no fault";
   for (Row& row : rows_)
     if (row.fault == name) return &row;
   return &*rows_.insert(std::prev(rows_.end()), Row{.fault = name});
@@ -164,12 +164,12 @@ json::Array chaos_json(const std::vector<ChaosBook::Row>& rows) {
     json::Object refused;
     for (const auto& [what, count] : row.refused) refused[what] = count;
     array.push_back(json::Object{{"fault", row.fault},
-                                 {"times", row.times},
-                                 {"whole_again_ms_mean", mean_ready_us(row) / kUsPerMs},
-                                 {"whole_again_ms_max", row.ready_us_max / kUsPerMs},
-                                 {"accepted_meanwhile", row.accepted},
-                                 {"refused_meanwhile", std::move(refused)},
-                                 {"orders_paused_ms", std::move(paused)},
+                                 {"count", row.times},
+                                 {"mean_recovery_ms", mean_ready_us(row) / kUsPerMs},
+                                 {"max_recovery_ms", row.ready_us_max / kUsPerMs},
+                                 {"accepted_during_fault", row.accepted},
+                                 {"errors_during_fault", std::move(refused)},
+                                 {"stalls_ms", std::move(paused)},
                                  {"violations", row.violations}});
   }
   return array;

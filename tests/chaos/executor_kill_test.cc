@@ -1,6 +1,6 @@
-// kill -9 of the executor, again and again, under twenty orders a second: every order that was
-// answered 202 ends, is charged exactly once if it is completed, and nothing else was charged.
-// Runs a whole platform of its own; `./bookstore test --suite executor-kill`.
+// Kills the executor repeatedly with SIGKILL under a load of 20 orders per second. Checks that
+// every order accepted with 202 ends, that each completed order is charged exactly once and that
+// nothing else is charged. Starts its own platform: `./bookstore test --suite executor-kill`.
 #include <gtest/gtest.h>
 #include <stdlib.h>
 
@@ -25,7 +25,7 @@ namespace {
 
 constexpr int kShoppers = 5;
 constexpr int kOrdersPerShopper = 60;
-constexpr base::DurationMs kOrderEveryMs = 250;  // each shopper: four a second
+constexpr base::DurationMs kOrderEveryMs = 250;  // Four orders per second per shopper.
 constexpr int kKills = 4;
 constexpr base::DurationMs kEndMs = 120'000;
 
@@ -69,11 +69,11 @@ class TestPlatform {
   bool started_ = false;
 };
 
-// What the shoppers heard.
+// The checkout responses of all shoppers.
 struct Answers {
-  std::mutex mutex;  // guards both
+  std::mutex mutex;  // Guards the members below.
   std::vector<std::string> accepted;
-  std::map<std::string, int> refused;  // status and code → how often
+  std::map<std::string, int> refused;  // Count by status and problem code.
 };
 
 void note(const absl::StatusOr<http::Response>& answer, Answers& answers) {
@@ -81,7 +81,7 @@ void note(const absl::StatusOr<http::Response>& answer, Answers& answers) {
   const auto body =
       answer.ok() ? json::parse(answer->body) : absl::StatusOr<json::Value>(answer.status());
   if (!body.ok()) {
-    ++answers.refused["no answer"];
+    ++answers.refused["no response"];
   } else if (answer->status == 202) {
     answers.accepted.push_back(cli::text_at(*body, "/id"));
   } else {
@@ -100,7 +100,7 @@ void shop_steadily(const platform::Endpoints& endpoints, Answers& answers) {
     note(shop.checkout(cli::checkout_body(cli::make_shopper(clock, random), {*book, 1}),
                        base::make_ulid(clock, random)),
          answers);
-    next += std::chrono::milliseconds(kOrderEveryMs);  // the load's rate, not a wait
+    next += std::chrono::milliseconds(kOrderEveryMs);  // Paces the load.
     std::this_thread::sleep_until(next);
   }
 }
@@ -127,8 +127,8 @@ TEST(ExecutorKill, NoAcceptedOrderIsLostOrChargedTwice) {
     killed = executor;
   }
   for (std::thread& shopper : shoppers) shopper.join();
-  EXPECT_GE(kills, 2) << "the executor was hardly ever up";
-  EXPECT_GE(answers.accepted.size(), 20u) << "too few orders were accepted to say anything";
+  EXPECT_GE(kills, 2) << "the executor was rarely running when the test tried to kill it";
+  EXPECT_GE(answers.accepted.size(), 20u) << "too few orders were accepted for a meaningful result";
 
   const base::SystemClock clock;
   cli::Shop shop(*endpoints, clock);
@@ -136,13 +136,14 @@ TEST(ExecutorKill, NoAcceptedOrderIsLostOrChargedTwice) {
   std::map<std::string, std::string> ends;
   for (const std::string& id : answers.accepted) {
     const auto order = shop.wait_for_end(id, deadline);
-    ASSERT_TRUE(order.ok()) << id << " was accepted and is lost: " << order.status();
+    ASSERT_TRUE(order.ok()) << id << " was accepted but lost: " << order.status();
     ends[id] = cli::text_at(*order, "/status");
     EXPECT_EQ(ends[id], "completed") << id << " " << cli::text_at(*order, "/reason");
   }
 
   postgres::Pool pool({.conninfo = endpoints->database, .connections_max = 1}, clock);
-  // A 503 outcome_unknown leaves a row `submitting`: it is taken over when its lease is over.
+  // A 503 outcome_unknown leaves the order in `submitting` until its lease expires and it is taken
+  // over.
   const absl::Status rest = cli::wait_for_rest(pool, base::Deadline::after(clock, kEndMs));
   ASSERT_TRUE(rest.ok()) << rest;
   const auto report = cli::audit(pool, base::Deadline::after(clock, kEndMs), answers.accepted);
@@ -152,8 +153,8 @@ TEST(ExecutorKill, NoAcceptedOrderIsLostOrChargedTwice) {
   std::string heard;
   for (const auto& [what, count] : answers.refused)
     heard += what + " x" + std::to_string(count) + "; ";
-  RecordProperty("answers", heard);
-  std::printf("%zu accepted and ended, %d kills, refused: %s\n", ends.size(), kills, heard.c_str());
+  RecordProperty("errors", heard);
+  std::printf("%zu accepted and ended, %d kills, errors: %s\n", ends.size(), kills, heard.c_str());
 }
 
 }  // namespace

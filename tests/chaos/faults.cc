@@ -24,7 +24,7 @@ namespace bookstore::chaos {
 namespace {
 
 constexpr base::DurationMs kFrozenMs = 3'000;
-constexpr base::DurationMs kCutMs = 5'000;  // some elections long
+constexpr base::DurationMs kCutMs = 5'000;  // Long enough for several elections.
 constexpr base::DurationMs kSlowLinkMs = 100;
 constexpr base::DurationMs kDiskMs = 5'000;
 constexpr base::DurationMs kGuestLeadsMs = 2'000;
@@ -39,16 +39,17 @@ void let_pass(base::DurationMs duration_ms) {
 const char* words_of(How how) {
   switch (how) {
     case How::kDeaf:
-      return "hears nobody";
+      return "had inbound traffic dropped";
     case How::kMute:
-      return "is heard by nobody";
+      return "had outbound traffic dropped";
     case How::kSlowLink:
-      return "has a slow link";
+      return "had a slow link";
     default:
-      return "cut off";
+      return "partitioned";
   }
 }
 
+// Returns the member id for a process name: "1" for "executor", "2" for "executor-2".
 std::string number_of(const std::string& executor) {
   const size_t dash = executor.find('-');
   return dash == std::string::npos ? "1" : executor.substr(dash + 1);
@@ -80,7 +81,7 @@ std::vector<std::string> Faults::prepare(std::vector<Victim>& victims) {
     if (disk.ok()) {
       disk_ = *std::move(disk);
     } else {
-      impossible.push_back("no full disk: " + base::str(disk.status().message()));
+      impossible.push_back("skipping the full-disk fault: " + base::str(disk.status().message()));
       std::erase_if(victims, [](const Victim& victim) { return victim.how == How::kFullDisk; });
     }
   }
@@ -134,12 +135,12 @@ absl::StatusOr<Faults::Struck> Faults::kill(const std::string& who) {
   return struck;
 }
 
-// --- The network ---------------------------------------------------------------------------------
+// --- Network faults ------------------------------------------------------------------------------
 
 absl::Status Faults::play(const std::string& does, const std::string& process, json::Object more) {
   BOOKSTORE_ASSIGN_OR_RETURN(cli::AdminClient admin,
                              cli::connect({.state = platform_.state().path()}));
-  more["does"] = does;
+  more["action"] = does;
   more["process"] = process;
   BOOKSTORE_ASSIGN_OR_RETURN(const cli::AdminReply reply, admin.post("/play", more, ""));
   if (reply.ok()) return absl::OkStatus();
@@ -148,7 +149,8 @@ absl::Status Faults::play(const std::string& does, const std::string& process, j
 }
 
 absl::StatusOr<Faults::Struck> Faults::cut(const std::string& process, How how) {
-  std::vector<std::string> here = {process}, there;  // there empty: from everybody
+  // If `far_side` is empty, partitions `near_side` from all other processes.
+  std::vector<std::string> here = {process}, there;
   if (how == How::kApart) there = {one_of(members_but(process))};
   if (how == How::kMinority) {
     there = members_but(process);
@@ -159,21 +161,21 @@ absl::StatusOr<Faults::Struck> Faults::cut(const std::string& process, How how) 
     }
     if (endpoints_.orchestrators > 1) here.emplace_back("orchestrator-1");
   }
-  json::Object cut{{"hears", how == How::kMute}, {"speaks", how == How::kDeaf}};
+  json::Object cut{{"allow_inbound", how == How::kMute}, {"allow_outbound", how == How::kDeaf}};
   if (how == How::kSlowLink) cut["delay_ms"] = kSlowLinkMs;
   json::Array from;
   for (const std::string& other : there) from.emplace_back(other);
   cut["from"] = std::move(from);
   for (const std::string& each : here) BOOKSTORE_RETURN_IF_ERROR(play("cut_off", each, cut));
   let_pass(kCutMs);
-  for (const std::string& each : here) BOOKSTORE_RETURN_IF_ERROR(play("mend", each));
+  for (const std::string& each : here) BOOKSTORE_RETURN_IF_ERROR(play("heal", each));
   return Struck{here,
                 absl::StrCat(absl::StrJoin(here, ", "), " ", words_of(how),
                              there.empty() ? "" : " from ", absl::StrJoin(there, ", ")),
                 bench::steady_us()};
 }
 
-// --- Disks ---------------------------------------------------------------------------------------
+// --- Disk faults ---------------------------------------------------------------------------------
 
 absl::StatusOr<Faults::Struck> Faults::slow_disk(const std::string& process) {
   const std::filesystem::path sign = platform_.state().path() / (process + ".slow");
@@ -190,10 +192,10 @@ absl::StatusOr<Faults::Struck> Faults::full_disk() {
   BOOKSTORE_RETURN_IF_ERROR(disk_->fill());
   let_pass(kDiskMs);
   disk_->empty();
-  return Struck{{process}, process + " led and had a full disk", bench::steady_us()};
+  return Struck{{process}, process + " had a full disk while leader", bench::steady_us()};
 }
 
-// --- The group -----------------------------------------------------------------------------------
+// --- Cluster faults ------------------------------------------------------------------------------
 
 absl::Status Faults::cluster(std::vector<std::string> arguments) {
   platform::ChildSpec spec{
@@ -213,10 +215,11 @@ absl::StatusOr<Faults::Struck> Faults::rolling() {
     BOOKSTORE_RETURN_IF_ERROR(platform_.wait_ready(process, deadline));
     BOOKSTORE_RETURN_IF_ERROR(group_->wait_whole(deadline));
   }
-  return Struck{{}, "the executors were restarted in turn", bench::steady_us()};
+  return Struck{{}, "rolling restart of the executors", bench::steady_us()};
 }
 
-// As the supervisor starts the others, with a number that no member had before.
+// Starts an extra executor with the same arguments that the supervisor uses. `member_id` must not
+// have been used before.
 absl::StatusOr<platform::Child> Faults::start_guest(const std::string& number, uint16_t port) {
   const int last = endpoints_.executors() + 1;
   const std::string name = platform::executor_name(last);
@@ -253,7 +256,7 @@ absl::StatusOr<Faults::Struck> Faults::guest() {
   BOOKSTORE_RETURN_IF_ERROR(done);
   std::error_code ignored;
   std::filesystem::remove_all(platform_.state().path() / kGuest, ignored);
-  return Struck{{}, absl::StrCat("member ", number, " came, led and went"), bench::steady_us()};
+  return Struck{{}, absl::StrCat("member ", number, " was added, became leader and was removed"), bench::steady_us()};
 }
 
 absl::Status Faults::let_go_of_guest(const std::string& number) {

@@ -13,28 +13,31 @@
 
 namespace bookstore::chaos {
 
-// Does to a platform what victims ask for. One thread.
+// Injects faults into a running platform, like a Jepsen nemesis. Used by `./bookstore chaos`. Not
+// thread-safe.
 class Faults {
  public:
-  // `choices` decides who is meant where several could be. All outlive this.
+  // `choices` picks the target when a spec matches several processes. `platform`, `clock` and both
+  // random sources must outlive this object.
   Faults(bench::OwnPlatform& platform, const std::filesystem::path& model, const base::Clock& clock,
          base::Random& random, base::Random& choices);
   ~Faults();
 
-  // What processes must be started with, and on, for `victims`. Before the platform's first start.
-  // A sentence for each that cannot be done on this machine, and is taken out.
+  // Sets up the environment, fault proxy and disk that `specs` need. Call it before the platform
+  // first starts. Removes the specs that this machine cannot support and returns a message for each
+  // missing capability.
   std::vector<std::string> prepare(std::vector<Victim>& victims);
-  // After each start that may have changed addresses.
+  // Updates the addresses. Call it after every platform start that may have changed them.
   void look_again(const platform::Endpoints& endpoints);
 
   struct Struck {
-    std::vector<std::string> gone;  // processes that come back by themselves, or by wait_ready()
-    std::string story;              // "executor-2 frozen"
-    int64_t over_us = 0;            // when nothing was done to it any more
+    std::vector<std::string> gone;  // Processes that the caller must wait for with wait_ready().
+    std::string story;  // For example "executor-2 frozen".
+    int64_t over_us = 0;  // Steady-clock time at which the fault ended.
   };
-  // Returns when the fault itself is over.
+  // Injects the fault and blocks until it has ended. Does not wait for recovery.
   absl::StatusOr<Struck> strike(const Victim& victim);
-  // Until all executors work together.
+  // Blocks until the executor cluster is healthy. Returns DeadlineExceeded otherwise.
   absl::Status wait_whole(base::Deadline deadline) { return group_->wait_whole(deadline); }
 
  private:
@@ -61,7 +64,7 @@ class Faults {
   base::Random& choices_;
   platform::Endpoints endpoints_;
   std::optional<Group> group_;
-  std::unique_ptr<SmallDisk> disk_;  // of the last executor
+  std::unique_ptr<SmallDisk> disk_;  // Holds the data folder of the last executor.
   int guests_ = 0;
 };
 

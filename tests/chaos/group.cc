@@ -14,7 +14,7 @@ namespace {
 constexpr base::DurationMs kLeaderMs = 20'000;
 constexpr base::DurationMs kLookMs = 500;
 constexpr std::chrono::milliseconds kLookAgain{20};
-constexpr uint64_t kBehindMax = 500;  // entries: what is under way at a hundred orders a second
+constexpr uint64_t kBehindMax = 500;  // Normal replication lag at 100 orders per second.
 
 std::vector<std::string> names_of(const platform::Endpoints& endpoints) {
   std::vector<std::string> names;
@@ -50,11 +50,11 @@ absl::StatusOr<std::string> Group::leader() {
     }
     std::this_thread::sleep_for(kLookAgain);
   }
-  return absl::DeadlineExceededError("nobody leads the order executor");
+  return absl::DeadlineExceededError("the executor cluster has no leader");
 }
 
 absl::Status Group::wait_whole(base::Deadline deadline) {
-  std::string who = "nobody answers";
+  std::string who = "no leader found";
   while (!deadline.passed(clock_)) {
     const auto report =
         executor_client::report_group(client_.status({base::Deadline::after(clock_, kLookMs)}));
@@ -64,11 +64,11 @@ absl::Status Group::wait_whole(base::Deadline deadline) {
         });
     if (report.leader != 0 && lacking == report.members.end()) return absl::OkStatus();
     if (lacking != report.members.end())
-      who = absl::StrCat(lacking->address, " is ", lacking->role, ", ", lacking->behind, " behind");
+      who = absl::StrCat(lacking->address, " is ", lacking->role, ", ", lacking->behind, " entries behind");
     std::this_thread::sleep_for(kLookAgain);
   }
   return absl::DeadlineExceededError(
-      absl::StrCat("the order executors are not whole again in time: ", who));
+      absl::StrCat("the executor cluster did not recover in time: ", who));
 }
 
 }  // namespace bookstore::chaos

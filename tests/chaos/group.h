@@ -12,15 +12,17 @@
 
 namespace bookstore::chaos {
 
-// The order executors of a platform, by the names of their processes. One thread.
+// Observes the order executor cluster of a running platform and identifies its members by process
+// name. Used by the chaos, fault and integration tests. Not thread-safe.
 class Group {
  public:
   Group(const platform::Endpoints& endpoints, const base::Clock& clock, base::Random& random);
 
   const std::vector<std::string>& members() const { return members_; }
-  // As soon as there is one.
+  // Waits up to 20 s for a leader and returns its process name, or DeadlineExceeded.
   absl::StatusOr<std::string> leader();
-  // Until one leads, all others follow, and nobody is far behind.
+  // Waits until there is a leader, all other members are followers and none lags far behind.
+  // Returns DeadlineExceeded otherwise.
   absl::Status wait_whole(base::Deadline deadline);
 
  private:

@@ -1,4 +1,4 @@
-// `./bookstore chaos`.
+// Entry point and command-line options of `./bookstore chaos`.
 #include <CLI/CLI.hpp>
 
 #include "absl/strings/str_join.h"
@@ -15,61 +15,61 @@ namespace {
 void add_chaos(CLI::App& app, int& exit_code) {
   auto options = std::make_shared<ChaosOptions>();
   CLI::App* const command = app.add_subcommand("chaos", cli::command_summary("chaos"));
-  command->add_option("--rounds", options->rounds, "how often each is struck")
+  command->add_option("--rounds", options->rounds, "how many times each fault is injected")
       ->capture_default_str()
       ->check(CLI::Range(1, 1'000));
-  command->add_option("--rate", options->rate_per_s, "orders a second, started on time")
+  command->add_option("--rate", options->rate_per_s, "orders per second (open loop)")
       ->capture_default_str()
       ->check(CLI::Range(0.1, 10'000.0))
       ->type_name("R");
-  command->add_option("--orchestrators", options->orchestrators, "how many orchestrators")
+  command->add_option("--orchestrators", options->orchestrators, "number of orchestrators")
       ->capture_default_str()
       ->check(CLI::Range(1, platform::kOrchestratorsMax));
   command
       ->add_option("--minutes", options->minutes,
-                   "instead of rounds: so long, every fault there is, in an order of its own")
+                   "run for this long instead of --rounds; by default all faults, shuffled")
       ->check(CLI::Range(1, 55))
       ->type_name("N");
   command->add_option("--seed", options->seed, "replays the order of faults")->type_name("S");
   command
       ->add_option(
           "--processes", options->processes,
-          "who is struck, in this order (default: all, then the database and the supervisor). "
-          "A name alone is killed; 'leader' and 'follower' are members of the order executor")
+          "faults to inject, in order (default: kill each service, the database and the "
+          "supervisor). A bare NAME is killed; 'leader' and 'follower' select an executor")
       ->delimiter(',')
       ->type_name("NAME[:HOW],…");
-  command->add_option("--calm", options->calm_ms, "from one's return to the next fault, in ms")
+  command->add_option("--calm", options->calm_ms, "pause between recovery and the next fault, in ms")
       ->capture_default_str()
       ->check(CLI::Range(0, 600'000))
       ->type_name("MS");
   command
       ->add_option("--history", options->history,
-                   "write down what clients hear of the order executor meanwhile, and judge it")
+                   "record a history of executor operations and check its linearizability")
       ->type_name("FILE");
-  command->add_option("--model", options->model, "a sentence-transformers folder (needed)")
+  command->add_option("--model", options->model, "sentence-transformers model folder (required)")
       ->check(CLI::ExistingDirectory)
       ->type_name("DIR");
-  command->add_flag("--own-model", options->own_model, "the model is not the pinned one");
-  command->add_flag("--keep", options->keep, "leave the platform's folder, also when all is well");
-  command->add_flag("--json", options->as_json, "for programs; progress goes to stderr");
+  command->add_flag("--own-model", options->own_model, "allow a model other than the pinned one");
+  command->add_flag("--keep", options->keep, "keep the state folder even if the run passes");
+  command->add_flag("--json", options->as_json, "print JSON; progress goes to stderr");
   command->add_flag("--check-causality", options->check_causality,
-                    "then read every accepted order's timeline and check its vector clocks");
-  command->add_option("--timelines", options->timelines, "and write them all as a ShiViz log")
+                    "check the vector clocks in the timeline of every accepted order");
+  command->add_option("--timelines", options->timelines, "also write the timelines as a ShiViz log")
       ->type_name("FILE");
   history::add_history_commands(*command, exit_code);
   command->callback([&exit_code, options, command] {
-    if (!command->get_subcommands().empty()) return;  // it has done its work
+    if (!command->get_subcommands().empty()) return;  // A subcommand has already run.
     if (options->model.empty()) throw CLI::RequiredError("--model");
     exit_code = chaos(*options);
   });
   command->footer(
-      "Besides names of processes: " + absl::StrJoin(all_faults(), ", ") +
+      "Besides process names, --processes accepts: " + absl::StrJoin(all_faults(), ", ") +
       ".\n\n"
-      "It starts a platform of its own on free ports and never touches another. Clients repeat\n"
-      "their request with the same key until it is answered; when all has come to rest, every\n"
-      "accepted order must have ended, completed orders must be the captures of the provider's\n"
-      "ledger, and nothing may be held. Exit code 0: so it is; 2: it is not, and the platform's\n"
-      "folder stays for a look.");
+      "Starts its own platform on free ports and does not affect any other. Clients retry with\n"
+      "the same idempotency key until they get a final response. After the load stops, every\n"
+      "accepted order must have ended, completed orders must match the captures in the\n"
+      "provider's ledger, and no holds may remain. Exit code 0: every invariant holds; 1: the\n"
+      "run failed; 2: an invariant is violated, and the state folder is kept for inspection.");
 }
 
 }  // namespace

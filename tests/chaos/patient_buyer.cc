@@ -10,10 +10,10 @@
 namespace bookstore::chaos {
 namespace {
 
-// Longer than a checkout may take and than the server's own limit for an answer that hangs.
+// Longer than the checkout deadline and the server's own timeout for a stuck response.
 constexpr base::DurationMs kTryMs = 10'000;
 constexpr base::DurationMs kReconnectMs = 100;
-// A server that asks for more is asked again all the same: a test has an end.
+// Caps Retry-After so that a test finishes in bounded time.
 constexpr base::DurationMs kRetryAfterMaxMs = 10'000;
 
 std::optional<base::DurationMs> retry_after_ms(const http::Response& answer) {
@@ -65,7 +65,7 @@ PatientBuyer::PatientBuyer(const platform::Endpoints& endpoints, const base::Clo
 std::optional<base::DurationMs> PatientBuyer::judge(const absl::StatusOr<http::Response>& answer,
                                                     PatientPurchase& purchase) {
   if (!answer.ok()) {
-    ++purchase.refusals[absl::IsDeadlineExceeded(answer.status()) ? "no answer" : "no connection"];
+    ++purchase.refusals[absl::IsDeadlineExceeded(answer.status()) ? "no response" : "no connection"];
     return kReconnectMs;
   }
   if (!asks_to_retry(*answer)) return std::nullopt;
@@ -88,7 +88,7 @@ absl::StatusOr<PatientPurchase> PatientBuyer::buy(const std::string& body, const
       purchase.answer = std::move(*answer);
       return purchase;
     }
-    // Up to a quarter longer, so that those who were refused together do not come back together.
+    // Adds up to 25% jitter so that clients that failed together do not retry together.
     const auto jitter_ms = static_cast<base::DurationMs>(
         random_.below(static_cast<uint64_t>(std::max<base::DurationMs>(*pause_ms / 4, 1))));
     if (deadline.remaining_ms(clock_) <= *pause_ms + jitter_ms) break;
@@ -98,7 +98,7 @@ absl::StatusOr<PatientPurchase> PatientBuyer::buy(const std::string& body, const
   std::string heard;
   for (const auto& [what, count] : purchase.refusals)
     heard += (heard.empty() ? "" : ", ") + what + " x" + std::to_string(count);
-  return absl::DeadlineExceededError("no answer in time, only " + heard);
+  return absl::DeadlineExceededError("no final response before the deadline; errors: " + heard);
 }
 
 }  // namespace bookstore::chaos

@@ -15,34 +15,38 @@
 
 namespace bookstore::chaos {
 
-// What became of one purchase, asked for as often as it took.
+// The result of one checkout, including all of its retries.
 struct PatientPurchase {
-  http::Response answer;  // the first that is none of "try again"
+  http::Response answer;  // The first response that is not retryable.
   int tries = 0;
-  std::map<std::string, int> refusals;  // "503 outcome_unknown", "no connection" → how often
-  int dishonest = 0;                    // refusals without Retry-After, or not marked retryable
+  // Count by error, e.g. "503 outcome_unknown", "no connection".
+  std::map<std::string, int> refusals;
+  int dishonest = 0;  // Retryable errors that lack Retry-After or `"retryable": true`.
 };
 
-// True for an answer after which the API asks its client to repeat the request with the same key:
-// 409 in_progress, 429, 503.
+// Returns true if the client should repeat the request with the same idempotency key: 409
+// in_progress, a 429 that is marked retryable, or 503.
 bool asks_to_retry(const http::Response& answer);
-// "503 outcome_unknown"; "202" alone for an answer that is no problem.
+// Returns the status and problem code, e.g. "503 outcome_unknown", or only the status, e.g. "202".
 std::string describe_answer(const http::Response& answer);
 
-// The client that the API is made for: one body, one key, sent again after Retry-After or to the
-// next orchestrator when a connection breaks, until there is an answer. One thread.
+// A checkout client that follows the API's retry contract. It resends the same body and idempotency
+// key after Retry-After or a broken connection, each time to the next orchestrator, until it gets a
+// final response. Used by the fault and integration tests. Not thread-safe.
 class PatientBuyer {
  public:
-  // Begins at that orchestrator, from 1.
+  // `orchestrator` is the 1-based instance that receives the first request.
   PatientBuyer(const platform::Endpoints& endpoints, const base::Clock& clock, base::Random& random,
                int orchestrator = 1);
 
-  // DEADLINE_EXCEEDED names what it heard instead of an answer.
+  // Posts `body` to /v1/checkout. Returns DeadlineExceeded, listing the errors received, if there
+  // is no final response before `deadline`.
   absl::StatusOr<PatientPurchase> buy(const std::string& body, const std::string& key,
                                       base::Deadline deadline);
 
  private:
-  // Empty: it is the answer. Otherwise how long to wait before the next try.
+  // Returns the delay before the next attempt and counts the error in `purchase`. Returns nullopt
+  // if the response is final.
   std::optional<base::DurationMs> judge(const absl::StatusOr<http::Response>& answer,
                                         PatientPurchase& purchase);
 

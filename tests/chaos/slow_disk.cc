@@ -1,4 +1,5 @@
-// Loaded into the platform's processes: the log's writes take long while STATE/NAME.slow exists.
+// LD_PRELOAD library for the slow-disk fault. Delays every fdatasync() of a process by 150 ms while
+// the file STATE/NAME.slow exists.
 #include <dlfcn.h>
 #include <unistd.h>
 

@@ -21,7 +21,7 @@ absl::StatusOr<std::unique_ptr<SmallDisk>> SmallDisk::mount(const std::filesyste
     return std::unique_ptr<SmallDisk>(new SmallDisk(folder));
   }
   return absl::PermissionDeniedError(
-      absl::StrCat("no disk can be mounted here (", strerror(errno), "), which needs root"));
+      absl::StrCat("cannot mount a tmpfs (", strerror(errno), "); mounting requires root"));
 }
 
 SmallDisk::~SmallDisk() {
@@ -31,7 +31,7 @@ SmallDisk::~SmallDisk() {
 absl::Status SmallDisk::fill() {
   const platform::Fd file(open(filler().c_str(), O_CREAT | O_WRONLY | O_CLOEXEC, 0600));
   const std::vector<char> zeros(1 << 20);
-  // Smaller and smaller pieces: pages are given out whole.
+  // Halves the write size repeatedly, because tmpfs allocates whole pages.
   for (size_t piece = zeros.size(); file.open() && piece > 0; piece /= 2) {
     while (write(file.get(), zeros.data(), piece) > 0) {
     }

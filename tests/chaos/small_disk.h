@@ -7,17 +7,19 @@
 
 namespace bookstore::chaos {
 
-// A disk of 160 MiB in memory at a folder that is made for it, gone in the end. One thread.
+// A 160 MiB tmpfs for disk-full tests. It is unmounted on destruction. Not thread-safe.
 class SmallDisk {
  public:
-  // PermissionDenied: this machine lets only root mount, or nobody.
+  // Creates `folder` and mounts the tmpfs on it. Returns PermissionDenied if that fails; mounting
+  // requires root.
   static absl::StatusOr<std::unique_ptr<SmallDisk>> mount(const std::filesystem::path& folder);
   ~SmallDisk();
   SmallDisk(const SmallDisk&) = delete;
   SmallDisk& operator=(const SmallDisk&) = delete;
 
-  // Leaves no byte free, and frees them again.
+  // Writes a filler file until no space is left. Returns Unavailable on any other error.
   absl::Status fill();
+  // Removes the filler file.
   void empty();
 
  private:

@@ -9,7 +9,7 @@
 namespace bookstore::chaos {
 namespace {
 
-// To whom it can be done: any process, one executor, the leader, all executors, the platform.
+// The targets that a fault kind supports.
 enum class Whom { kProcess, kExecutor, kLeader, kExecutors, kPlatform };
 struct Way {
   const char* name;
@@ -54,7 +54,7 @@ absl::StatusOr<Victim> read_victim(const std::string& text,
   if (who != kLeader && who != kFollower && who != kExecutors && who != kPlatform &&
       std::find(processes.begin(), processes.end(), who) == processes.end()) {
     return absl::InvalidArgumentError(
-        absl::StrCat("there is no process ", who, "; there are ", kLeader, ", ", kFollower, ", ",
+        absl::StrCat("unknown target ", who, "; valid targets: ", kLeader, ", ", kFollower, ", ",
                      kExecutors, ", ", kPlatform, ", ", absl::StrJoin(processes, ", ")));
   }
   if (colon == std::string::npos && who != kPlatform) return victim;
@@ -65,9 +65,8 @@ absl::StatusOr<Victim> read_victim(const std::string& text,
     victim.how = way.how;
     if (colon != std::string::npos && text.substr(colon + 1) == way.name) return victim;
   }
-  return absl::InvalidArgumentError(absl::StrCat("'", text, "' cannot be done; ", who,
-                                                 ": and one of ", absl::StrJoin(possible, ", "),
-                                                 " can"));
+  return absl::InvalidArgumentError(absl::StrCat("invalid fault '", text, "'; kinds for ", who,
+                                                 ": ", absl::StrJoin(possible, ", ")));
 }
 
 }  // namespace

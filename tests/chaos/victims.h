@@ -7,27 +7,30 @@
 
 namespace bookstore::chaos {
 
+// The faults that `./bookstore chaos` can inject. The comments give the suffix for --processes.
 enum class How {
-  kKill,      // ends at once; nothing behind the name
-  kFreeze,    // stands still, and goes on as if nothing had been
-  kCutOff,    // neither hears anybody nor is heard
-  kDeaf,      // is heard, and hears nothing
-  kMute,      // hears, and is not heard
-  kMinority,  // the leader, with fewer members than half and the first orchestrator, from the
-              // others
-  kApart,     // the leader and one member; both speak with the third
-  kSlowLink,  // all that it says and hears comes later
-  kSlowDisk,  // each write to its log takes long
-  kFullDisk,  // a member that leads has no room left
-  kRolling,   // all executors, stopped and started in turn
-  kGuest,     // a further executor is taken in, leads, and is let go
-  kMove,      // the platform is stopped, and started with other addresses
+  kKill,  // No suffix: SIGKILL.
+  kFreeze,  // freeze: pauses the process, then resumes it.
+  kCutOff,  // cut-off: drops all traffic in both directions.
+  kDeaf,  // deaf: drops inbound traffic.
+  kMute,  // mute: drops outbound traffic.
+  // minority: partitions a minority that includes the leader from the other members. If there are
+  // several orchestrators, the first one is on the minority side.
+  kMinority,
+  kApart,  // apart: splits the leader from one follower; both reach the rest.
+  kSlowLink,  // slow-link: delays all traffic.
+  kSlowDisk,  // slow-disk: delays every WAL sync.
+  kFullDisk,  // full-disk: fills the leader's disk.
+  kRolling,  // rolling: restarts the executors one at a time.
+  kGuest,  // guest: adds a member, makes it leader, then removes it.
+  kMove,  // move: restarts the platform on different ports.
 };
 
-// Who is struck, and how: "payment", "leader" (whoever leads the order executor at that moment),
-// "follower:deaf" (one that does not lead), "executors" (all at once), "platform:move".
+// A fault and its target, parsed from TARGET[:KIND]. Examples: "payment", "leader" (the executor
+// leader at injection time), "follower:deaf" (a random follower), "executors" (all at once) and
+// "platform:move".
 struct Victim {
-  std::string text;  // as it was asked for
+  std::string text;  // The spec as given on the command line.
   std::string who;
   How how = How::kKill;
 
@@ -38,12 +41,13 @@ inline constexpr char kFollower[] = "follower";
 inline constexpr char kExecutors[] = "executors";
 inline constexpr char kPlatform[] = "platform";
 
-// Every victim must be one of `processes`, or one of the names above with what can be done to it.
-// Empty: all processes are killed.
+// Parses fault specs. Each target must be in `processes` or be one of the names above, and must
+// support the fault kind; otherwise returns InvalidArgument. Empty `texts` kills each process.
 absl::StatusOr<std::vector<Victim>> read_victims(const std::vector<std::string>& texts,
                                                  const std::vector<std::string>& processes);
 
-// All that can be done to the executors and to the platform as a whole.
+// Returns every valid spec for the targets leader, follower, executors and platform, except for the
+// plain kill of a follower.
 std::vector<std::string> all_faults();
 
 }  // namespace bookstore::chaos

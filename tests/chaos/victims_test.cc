@@ -8,7 +8,7 @@ namespace {
 
 const std::vector<std::string> kProcesses = {"payment", "executor", "executor-2"};
 
-TEST(Victims, AreReadAsTheyAreWritten) {
+TEST(FaultSpec, ParsesTargetAndKind) {
   const auto victims = read_victims({"payment", "leader:minority", "platform:move"}, kProcesses);
   ASSERT_TRUE(victims.ok()) << victims.status();
   EXPECT_EQ(victims->at(0).how, How::kKill);
@@ -18,8 +18,8 @@ TEST(Victims, AreReadAsTheyAreWritten) {
   EXPECT_TRUE(victims->at(1).needs_network());
 }
 
-TEST(Victims, WhatCannotBeDoneIsSaidWithWhatCan) {
-  for (const char* wrong : {"nobody", "payment:full-disk", "follower:minority", "platform",
+TEST(FaultSpec, RejectsInvalidSpecAndListsValidKinds) {
+  for (const char* wrong : {"unknown", "payment:full-disk", "follower:minority", "platform",
                             "executors:freeze", "leader:", "payment:move"}) {
     EXPECT_FALSE(read_victims({wrong}, kProcesses).ok()) << wrong;
   }
@@ -27,7 +27,7 @@ TEST(Victims, WhatCannotBeDoneIsSaidWithWhatCan) {
               testing::HasSubstr("move"));
 }
 
-TEST(Victims, AllFaultsCanBeAskedFor) {
+TEST(FaultSpec, AllListedFaultsParse) {
   EXPECT_GT(all_faults().size(), 15u);
   const auto victims = read_victims(all_faults(), kProcesses);
   EXPECT_TRUE(victims.ok()) << victims.status();

@@ -16,7 +16,7 @@
 namespace bookstore::clean_up {
 namespace {
 
-// One call on its way to the upstream, on its own: its sender may be gone.
+// The state of one upstream call. It may outlive the downstream call that caused it.
 struct Forwarded {
   grpc::ClientContext context;
   grpc::ByteBuffer request, reply;
@@ -34,7 +34,7 @@ class LossyProxy::Impl final : public grpc::CallbackGenericService {
     builder.AddListeningPort("127.0.0.1:0", grpc::InsecureServerCredentials(), &port);
     builder.RegisterCallbackGenericService(this);
     server_ = builder.BuildAndStart();
-    BOOKSTORE_CHECK(server_ != nullptr && port != 0, "no port for a proxy");
+    BOOKSTORE_CHECK(server_ != nullptr && port != 0, "the proxy could not bind a port");
     port_ = port;
   }
   ~Impl() override { server_->Shutdown(); }
@@ -58,7 +58,7 @@ class LossyProxy::Impl final : public grpc::CallbackGenericService {
         : proxy_(proxy), context_(context) {
       const uint64_t dice = base::hash64(std::to_string(++proxy_.calls_), proxy_.config_.seed);
       if (!proxy_.good_) {
-        const auto lost = static_cast<int>(dice % 200);  // half percents
+        const auto lost = static_cast<int>(dice % 200);  // In units of 0.5%.
         lose_request_ = lost < proxy_.config_.lost_percent;
         lose_reply_ = !lose_request_ && lost < 2 * proxy_.config_.lost_percent;
         double_ = static_cast<int>((dice >> 32) % 100) < proxy_.config_.doubled_percent;
@@ -67,10 +67,10 @@ class LossyProxy::Impl final : public grpc::CallbackGenericService {
     }
 
     void OnReadDone(bool ok) override {
-      if (!ok) return Finish(grpc::Status(grpc::StatusCode::CANCELLED, "nothing came"));
+      if (!ok) return Finish(grpc::Status(grpc::StatusCode::CANCELLED, "no request received"));
       if (lose_request_) {
         ++proxy_.lost_;
-        return Finish(grpc::Status(grpc::StatusCode::UNAVAILABLE, "lost on the way"));
+        return Finish(grpc::Status(grpc::StatusCode::UNAVAILABLE, "request dropped by the proxy"));
       }
       auto call = forwarded();
       proxy_.stub_.UnaryCall(&call->context, context_->method(), grpc::StubOptions(),
@@ -102,7 +102,7 @@ class LossyProxy::Impl final : public grpc::CallbackGenericService {
       }
       if (lose_reply_) {
         ++proxy_.lost_;
-        return Finish(grpc::Status(grpc::StatusCode::UNAVAILABLE, "lost on the way back"));
+        return Finish(grpc::Status(grpc::StatusCode::UNAVAILABLE, "response dropped by the proxy"));
       }
       for (const auto& [key, value] : call.context.GetServerTrailingMetadata()) {
         const std::string name(key.data(), key.size());

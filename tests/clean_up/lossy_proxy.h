@@ -7,25 +7,27 @@
 
 namespace bookstore::clean_up {
 
-// A gRPC server that passes every call on to another one, and is no good at it: it loses requests,
-// loses answers, and passes calls on twice, the second time late. Seeded: which call suffers what
-// is a function of the seed and the call's number.
+// A gRPC proxy for unary calls that drops requests, drops responses and sends delayed duplicates.
+// The clean-up stress test puts one in front of each checker. The faults of a call are a function
+// of the seed and the call's sequence number. Thread-safe.
 class LossyProxy {
  public:
   struct Config {
     std::string upstream;  // HOST:PORT
     uint64_t seed = 1;
-    int lost_percent = 20;     // half of them before, half after the work was done
-    int doubled_percent = 20;  // the second one is sent when the first was answered
+    int lost_percent = 20;  // Half are dropped requests, half are dropped responses.
+    int doubled_percent = 20;  // The duplicate is sent after the original call returns.
   };
   explicit LossyProxy(Config config);
   ~LossyProxy();
   LossyProxy(const LossyProxy&) = delete;
   LossyProxy& operator=(const LossyProxy&) = delete;
 
+  // Returns the HOST:PORT on which the proxy listens.
   const std::string& address() const { return address_; }
-  // From now on everything arrives, once.
+  // Stops dropping and duplicating new calls.
   void become_good();
+  // Counters since construction.
   uint64_t calls() const;
   uint64_t lost() const;
   uint64_t doubled() const;

@@ -73,7 +73,7 @@ void StormChecker::start() {
     case Kind::kFraud:
       serve(contracts::fraud::kInit, true);
       serve(contracts::fraud::kScoreOrder, false);
-      // Of orders long gone: no clock comes with it.
+      // Reports concern orders that ended earlier, so they carry no vector clock.
       server_->handle(
           contracts::fraud::kReport, [](rpc::ServerCall&, const contracts::fraud::ReportRequest&) {
             return absl::StatusOr<contracts::fraud::ReportReply>(contracts::fraud::ReportReply());
@@ -116,8 +116,8 @@ std::map<std::string, StormChecker::Seen> StormChecker::seen() const {
 }
 
 StormChecker::Left StormChecker::left() {
-  // An Init that is too old changes nothing, and lets the ledger look at its clock.
-  static_cast<void>(ledger_->init("nobody", {1, 0}, 0));
+  // A stale Init changes no state but makes the registry expire old entries.
+  static_cast<void>(ledger_->init("unused", {1, 0}, 0));
   return {ledger_->size(), ledger_->tombstones(), ledger_->counters()};
 }
 

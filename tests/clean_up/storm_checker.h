@@ -14,36 +14,40 @@
 
 namespace bookstore::clean_up {
 
-// A checker of one of the three kinds with the production ledger, wrapper and clean-up service;
-// what it checks is nothing. It can die and come back on its port, without its memory. Beside it
-// stands a witness that forgets nothing.
+// A checker for the clean-up stress test. It has the production order registry, RPC server and
+// clean-up service, but its handlers do no work. It also logs every handler call; this call log
+// survives restarts, so the test can compare it with the stored histories.
+// Call the methods from one thread. The handlers run on the server's threads.
 class StormChecker {
  public:
   enum class Kind { kVerification, kFraud, kSuggestions };
 
+  // Starts the server on a free port. `tombstone_ms` is the registry's tombstone lifetime.
   StormChecker(Kind kind, base::DurationMs tombstone_ms, const base::Clock& clock);
   ~StormChecker();
 
   const std::string& address() const { return address_; }
   const std::string& host() const { return host_; }
+  // Simulates a crash: restarts the server on the same port with an empty registry.
   void restart();
 
-  // What the witness saw of one order's attempt here.
+  // The call log entry for one attempt of one order.
   struct Seen {
-    int calls = 0;  // that a handler ran for, in the process life of the last Init
+    int calls = 0;  // Handler calls since the last Init, including it.
     int restart_epoch = 0;
-    uint64_t life = 0;  // of the process, at the Init
+    uint64_t life = 0;  // The checker's incarnation at that Init.
   };
-  std::map<std::string, Seen> seen() const;  // "ord_…/attempt/restart"
+  std::map<std::string, Seen> seen() const;  // Keyed by "ORDER_ID/ATTEMPT/RESTART".
+  // Returns how many times the server has been started.
   uint64_t lives() const { return lives_; }
-  // Work that ran for an order whose work was over here.
+  // Returns how many handler calls ran for an order epoch that had already ended at this checker.
   uint64_t resurrections() const { return resurrections_; }
 
   struct Left {
     size_t orders = 0, tombstones = 0;
-    causality::Ledger::Counters counters;  // of this process life
+    causality::Ledger::Counters counters;  // Since the last restart.
   };
-  // After what has expired is gone.
+  // Expires old entries and returns what remains in the registry.
   Left left();
 
  private:
@@ -61,9 +65,9 @@ class StormChecker {
   std::unique_ptr<rpc::Server> server_;
   std::atomic<uint64_t> lives_{0};
   std::atomic<uint64_t> resurrections_{0};
-  mutable std::mutex mutex_;  // guards what follows
+  mutable std::mutex mutex_;  // Guards the members below.
   std::map<std::string, Seen> seen_;
-  std::map<std::string, causality::Epoch> over_;  // by order id: no work up to it
+  std::map<std::string, causality::Epoch> over_;  // Highest ended epoch, by order id.
 };
 
 }  // namespace bookstore::clean_up

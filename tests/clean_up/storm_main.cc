@@ -1,8 +1,9 @@
-// Ten thousand orders through real gRPC and a real database, with everything that can go wrong on
-// the way of clean-up: a fifth of all messages lost, a fifth doubled, checkers that die and come
-// back, orchestrators that die anywhere, between Seal and Clear too. Then: is anything left?
-// A build with crash points first has an orchestrator die before and after each write of a
-// clean-up.
+// Stress test of the clean-up protocol. Runs 10,000 orders over real gRPC and PostgreSQL while 20%
+// of the checker calls are dropped, 20% are duplicated, checkers restart and orchestrators are
+// killed at random times, including between Seal and Clear. Then checks that no state was cleared
+// too early, recreated or left behind.
+// In a build with crash points, it first crashes an orchestrator before and after each durable
+// write of the clean-up.
 #include <signal.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -46,17 +47,17 @@ namespace {
 
 using std::chrono::milliseconds;
 
-constexpr int kInFlight = 24;  // checkouts of one orchestrator
+constexpr int kInFlight = 24;  // Concurrent checkouts per orchestrator.
 constexpr int kOrchestrators = 2;
 constexpr base::DurationMs kDatabaseMs = 10'000;
 constexpr base::DurationMs kSettleMs = 120'000;
-constexpr base::DurationMs kFireMs = 30'000;  // until an armed crash point is passed
+constexpr base::DurationMs kFireMs = 30'000;  // Timeout for reaching an armed crash point.
 
 struct Options {
   int orders = 10'000;
   uint64_t seed = 1;
   int tombstone_seconds = 30;
-  // Of an orchestrator's process: where everything is.
+  // Set only in orchestrator child processes: the process name and its dependencies' addresses.
   std::string orchestrate, database, addresses;
 };
 
@@ -64,8 +65,7 @@ void pause(base::DurationMs duration_ms) {
   std::this_thread::sleep_for(milliseconds(duration_ms));
 }
 
-// --- An orchestrator, in a process of its own, until it is killed
-// ----------------------------------
+// --- Orchestrator child process ------------------------------------------------------------------
 
 checkout::CheckoutRequest some_cart(uint64_t number) {
   checkout::CheckoutRequest request;
@@ -79,6 +79,7 @@ checkout::CheckoutRequest some_cart(uint64_t number) {
 
 std::atomic<bool> placing{true};
 
+// Places orders until SIGTERM, then runs only the background workers until it is killed.
 int orchestrate(const Options& options) {
   signal(SIGTERM, [](int) { placing = false; });
   const std::vector<std::string> at = absl::StrSplit(options.addresses, ',');
@@ -117,7 +118,7 @@ int orchestrate(const Options& options) {
   for (uint64_t number = 0;; ++number) {
     if (!placing) {
       lock.unlock();
-      for (;;) pause(1'000);  // cleans up until it is killed
+      for (;;) pause(1'000);  // The workers keep cleaning up.
     }
     ended.wait_for(lock, milliseconds(100), [&] { return in_flight < kInFlight; });
     if (in_flight >= kInFlight) continue;
@@ -134,8 +135,7 @@ int orchestrate(const Options& options) {
   }
 }
 
-// --- The storm
-// -------------------------------------------------------------------------------------
+// --- Test driver ---------------------------------------------------------------------------------
 
 class Storm {
  public:
@@ -160,7 +160,7 @@ class Storm {
   int run() {
     stock_up();
 #ifdef BOOKSTORE_CRASH_POINTS
-    if (!die_at_each_write()) return 1;
+    if (!crash_at_each_write()) return 1;
 #endif
     for (int i = 0; i < kOrchestrators; ++i) spawn(i);
     rage();
@@ -204,7 +204,7 @@ class Storm {
     const pid_t child = fork();
     BOOKSTORE_CHECK(child >= 0, "fork");
     if (child == 0) {
-      execl("/proc/self/exe", "clean_up_storm", "--orchestrate", name.c_str(), "--database",
+      execl("/proc/self/exe", "clean_up_stress", "--orchestrate", name.c_str(), "--database",
             database.c_str(), "--addresses", addresses.c_str(), nullptr);
       _exit(127);
     }
@@ -217,8 +217,9 @@ class Storm {
   }
 
 #ifdef BOOKSTORE_CRASH_POINTS
-  // One orchestrator at a time, so that it is the one that passes the point.
-  bool die_at_each_write() {
+  // Runs one orchestrator at a time, so that it must be the one that reaches the crash point.
+  // Returns false if any point was not reached.
+  bool crash_at_each_write() {
     using enum base::DurableWrite;
     std::string folder = "/tmp/bookstore-clean-up-XXXXXX";
     BOOKSTORE_CHECK(mkdtemp(folder.data()) != nullptr, folder);
@@ -230,9 +231,9 @@ class Storm {
         std::filesystem::remove(base::CrashSwitch::fired_file(folder, 1));
         std::ofstream(base::CrashSwitch::plan_file(folder)) << point << "\n";
         spawn(0);
-        const bool died = wait_for_death(children_[0]);
-        std::printf("%-22s %s\n", point.c_str(), died ? "died there" : "NOT REACHED");
-        all_passed = all_passed && died;
+        const bool crashed = wait_for_crash(children_[0]);
+        std::printf("%-22s %s\n", point.c_str(), crashed ? "crashed" : "NOT REACHED");
+        all_passed = all_passed && crashed;
         ++killed_;
       }
     }
@@ -241,7 +242,7 @@ class Storm {
     return all_passed;
   }
 
-  bool wait_for_death(pid_t& child) {
+  bool wait_for_crash(pid_t& child) {
     const auto until = base::Deadline::after(clock_, kFireMs);
     int status = 0;
     while (waitpid(child, &status, WNOHANG) == 0) {
@@ -256,7 +257,8 @@ class Storm {
   }
 #endif
 
-  // Until all orders are placed: an orchestrator dies each second, a checker every other.
+  // Kills an orchestrator about once a second and restarts a checker about every two seconds, until
+  // all orders have been placed.
   void rage() {
     int64_t placed = 0;
     for (int round = 1; placed < options_.orders; ++round) {
@@ -276,7 +278,9 @@ class Storm {
     std::fprintf(stderr, "\n");
   }
 
-  // Orders that died with their orchestrator are abandoned after ten minutes: time is helped along.
+  // Waits until all orders are cleaned up and the tombstones have expired. Returns false on
+  // timeout. Orders of a killed orchestrator are abandoned only after ten minutes, so this
+  // backdates their leases.
   bool settle() {
     const auto until = base::Deadline::after(clock_, kSettleMs);
     while (!until.passed(clock_)) {
@@ -285,28 +289,29 @@ class Storm {
           "WHERE state = 'received' AND lease_until < now()");
       if (count("SELECT count(*) AS n FROM orders.orders WHERE state = 'received'") == 0 &&
           count("SELECT count(*) AS n FROM orders.cleanup_pending") == 0) {
-        std::fprintf(stderr, "all cleaned up; %d s until the tombstones go\n",
+        std::fprintf(stderr, "all orders cleaned up; waiting %d s for tombstones to expire\n",
                      options_.tombstone_seconds);
         pause(options_.tombstone_seconds * 1'000 + 1'000);
         return true;
       }
     }
-    std::printf("NOT CLEANED UP: %lld orders wait\n",
+    std::printf("NOT CLEANED UP: %lld orders pending\n",
                 static_cast<long long>(count("SELECT count(*) AS n FROM orders.cleanup_pending")));
     return false;
   }
 
+  // Prints the results for each checker. Returns true if all checks pass.
   bool judge() {
     bool well = true;
-    std::printf("%-13s %7s %7s %7s %7s %9s %8s %9s %9s %6s %6s\n", "checker", "calls", "lost",
-                "doubled", "lives", "conflicts", "premature", "compared", "again", "states",
-                "stones");
+    std::printf("%-13s %7s %7s %10s %7s %9s %9s %8s %10s %6s %10s\n", "checker", "calls", "dropped",
+                "duplicated", "starts", "conflicts", "premature", "compared", "late calls",
+                "states", "tombstones");
     for (size_t i = 0; i < checkers_.size(); ++i) {
       StormChecker& checker = *checkers_[i];
       const auto left = checker.left();
       uint64_t compared = 0;
       const uint64_t premature = premature_at(checker, compared);
-      std::printf("%-13s %7llu %7llu %7llu %7llu %9llu %9llu %8llu %9llu %6zu %6zu\n",
+      std::printf("%-13s %7llu %7llu %10llu %7llu %9llu %9llu %8llu %10llu %6zu %10zu\n",
                   checker.host().c_str(), number(proxies_[i]->calls()), number(proxies_[i]->lost()),
                   number(proxies_[i]->doubled()), number(checker.lives()),
                   number(left.counters.conflicts), number(premature), number(compared),
@@ -316,28 +321,30 @@ class Storm {
     }
     const uint64_t unsound = unsound_timelines();
     std::printf(
-        "%lld orders, %d orchestrators killed, %d checkers killed: %llu timelines unsound, "
+        "%lld orders, %d orchestrators killed, %d checkers killed: %llu invalid timelines, "
         "%s\n",
         static_cast<long long>(count("SELECT count(*) AS n FROM orders.orders")), killed_,
         restarted_, number(unsound),
-        well && unsound == 0 ? "nothing too early, nothing again, nothing left"
-                             : "NOT AS IT SHOULD BE");
+        well && unsound == 0 ? "no state cleared early, recreated or leaked"
+                             : "FAILED");
     return well && unsound == 0;
   }
 
   static unsigned long long number(uint64_t value) { return value; }
 
-  // Cleared before all that happened was known: what the stored history has must be all the calls
-  // that the witness saw, each as an arrival and an answer. It may have more: a call whose deadline
-  // was over when it arrived is told, and no handler sees it. A checker that died in between took
-  // its history with it, and there is no row.
+  // Returns the number of order attempts that the checker cleared before all of their events were
+  // stored, and adds the number of attempts checked to `compared`.
+  // The stored history must have a receive event and a reply event for every call in the call log.
+  // It may have more: a call that arrives after its deadline is recorded but reaches no handler. If
+  // the checker restarted in between, it lost its events, so nothing is stored and the attempt is
+  // skipped.
   uint64_t premature_at(const StormChecker& checker, uint64_t& compared) {
-    // The same events may have been stored by two claims.
+    // A set, because two clean-up claims may have stored the same events.
     std::map<std::string, std::set<uint64_t>> stored;
     const auto rows = sql("SELECT order_id, attempt, events FROM orders.event");
     for (const postgres::Row row : rows) {
       const auto events = causality::decode_bundles(row.bytes("events"));
-      BOOKSTORE_CHECK(events.has_value(), "a stored history is damaged");
+      BOOKSTORE_CHECK(events.has_value(), "a stored history is corrupt");
       for (const causality::Event& event : *events) {
         const size_t mark = event.host.find('#');
         if (event.host.substr(0, mark) != checker.host()) continue;
@@ -355,12 +362,13 @@ class Storm {
       const size_t told = known->second.size();
       if (told % 2 == 0 && told >= 2 * static_cast<size_t>(seen.calls)) continue;
       ++premature;
-      std::printf("%s at %s: %zu events stored of %d calls\n", key.c_str(), checker.host().c_str(),
+      std::printf("%s at %s: %zu events stored for %d calls\n", key.c_str(), checker.host().c_str(),
                   told, seen.calls);
     }
     return premature;
   }
 
+  // Returns the number of orders whose stored timeline fails the ShiViz log validation.
   uint64_t unsound_timelines() {
     uint64_t unsound = 0;
     const auto rows = sql("SELECT order_id FROM orders.orders");
@@ -368,7 +376,7 @@ class Storm {
       const auto stored =
           orders::read_timeline(database_.pool(), {row.text("order_id")}, deadline());
       BOOKSTORE_CHECK(stored.ok(), stored.status().ToString());
-      if (stored->timeline.events.empty()) continue;  // nothing was told of it
+      if (stored->timeline.events.empty()) continue;  // No events were recorded.
       const auto log = causality::read_shiviz(
           causality::shiviz_header() +
           causality::shiviz_execution(row.text("order_id"), stored->timeline));
@@ -384,7 +392,7 @@ class Storm {
   const base::SystemClock clock_;
   base::SeededRandom random_;
   postgres::TestDatabase& database_;
-  checkout::FakeServices others_{clock_};  // payment and executor, which never fail here
+  checkout::FakeServices others_{clock_};  // Payment and executor, which never fail here.
   std::vector<std::unique_ptr<StormChecker>> checkers_;
   std::vector<std::unique_ptr<LossyProxy>> proxies_;
   std::vector<pid_t> children_;
@@ -393,8 +401,8 @@ class Storm {
 
 int usage() {
   std::fputs(
-      "clean_up_storm [--orders N] [--seed S] [--tombstone-seconds T]\n"
-      "  Needs BOOKSTORE_TEST_DATABASE. Exit: 0 all well, 1 not, 2 wrong usage\n",
+      "clean_up_stress [--orders N] [--seed S] [--tombstone-seconds T]\n"
+      "  Requires BOOKSTORE_TEST_DATABASE. Exit code: 0 passed, 1 failed, 2 usage error\n",
       stderr);
   return 2;
 }
@@ -423,7 +431,7 @@ int run(int argc, char** argv) {
   if (argc % 2 == 0 || options.orders < 1 || options.tombstone_seconds < 1) return usage();
   if (!options.orchestrate.empty()) return orchestrate(options);
   if (!postgres::TestDatabase::available()) {
-    std::fprintf(stderr, "clean_up_storm: %s\n", postgres::TestDatabase::kSkipReason);
+    std::fprintf(stderr, "clean_up_stress: %s\n", postgres::TestDatabase::kSkipReason);
     return 1;
   }
   return Storm(options).run();

@@ -7,52 +7,58 @@
 
 #include "base/crash_point.h"
 
-// Which crashes the suite tries: every point with every course of an order that passes it.
+// The cases of the crash-points suite: every crash point, combined with every order scenario that
+// reaches it.
 namespace bookstore::crash_points {
 
-// How an order goes when nothing crashes.
+// The path that an order takes, and its result, when nothing crashes.
 enum class Scenario {
   kCompleted,
-  kDeclined,      // the provider refuses to authorise: failed
-  kRefusedStock,  // the last copy is gone when the order is executed: failed
-  kRefusedCard,   // at tokenise: 422
-  kApproved,      // in review, then approved: completed
-  kRejected,      // in review, then declined: rejected
-  kAborted,       // undecided, because inventory is away; an operator aborts it: failed
-  kGivenUp,       // parked, because the capture is refused; retried; parked again; aborted: failed
-  kNoLeader,      // first no executor, then one: the next try with the key completes
-  kCorrected,     // the card is refused, another one pays under the same key: completed
-  kSuperseded,    // the orchestrator dies, the shopper comes back with another form: completed
+  kDeclined,  // The provider declines the authorisation: failed.
+  kOutOfStock,  // The book sells out before the order is executed: failed.
+  kCardDeclinedAtTokenise,  // The card is declined at tokenisation: 422.
+  kApproved,  // Held for review, then approved: completed.
+  kRejected,  // Held for review, then declined: rejected.
+  kAborted,  // Inventory is down, and an operator aborts the undecided order: failed.
+  // The capture is declined twice, with an operator retry in between. The order needs attention
+  // each time and is then aborted: failed.
+  kCaptureDeclined,
+  kNoLeader,  // The executor is down at first; a retry with the same key: completed.
+  kCorrected,  // The card is declined; another card with the same key: completed.
+  kSuperseded,  // The orchestrator crashes; a different body with the same key: completed.
 };
 inline constexpr std::array kScenarios = {
-    Scenario::kCompleted, Scenario::kDeclined,  Scenario::kRefusedStock, Scenario::kRefusedCard,
-    Scenario::kApproved,  Scenario::kRejected,  Scenario::kAborted,      Scenario::kGivenUp,
+    Scenario::kCompleted, Scenario::kDeclined,  Scenario::kOutOfStock, Scenario::kCardDeclinedAtTokenise,
+    Scenario::kApproved,  Scenario::kRejected,  Scenario::kAborted,      Scenario::kCaptureDeclined,
     Scenario::kNoLeader,  Scenario::kCorrected, Scenario::kSuperseded};
 std::string_view name_of(Scenario scenario);
+// One crash point in one scenario.
 struct Case {
   base::CrashPoint point;
   Scenario scenario;
-  std::vector<base::CrashPoint> lead_in;  // crashes that must come first for the point to be passed
+  std::vector<base::CrashPoint> prerequisites;  // Earlier crashes that are needed to reach `point`.
 
-  std::string name() const;  // "claim.before/completed"
-  std::string plan() const;  // what the crash switch reads
+  std::string name() const;  // For example "claim.before/completed".
+  std::string plan() const;  // The contents of the plan file for base::CrashSwitch.
 };
 
-// Not here: these have no bearing on what becomes of an order, and need all checkers. The storm of
-// tests/clean_up dies at them.
-constexpr bool of_clean_up(base::DurableWrite write) {
+// Returns true for the clean-up writes, which this suite skips: they do not affect the result of an
+// order and they need all checkers. tests/clean_up covers them.
+constexpr bool is_clean_up_write(base::DurableWrite write) {
   using enum base::DurableWrite;
   return write == kCleanUpClaim || write == kFinalClock || write == kCleanedUp;
 }
 
-// In the order of the registry.
+// Returns all cases, in the order of base::kDurableWrites.
 std::vector<Case> all_cases();
 
-// What the environment asks for: BOOKSTORE_CRASH_ONLY=POINT/SCENARIO (or POINT, or a list of
-// either with commas), else with BOOKSTORE_SLICE=SEED a few of all, else all.
+// Returns the cases that the environment selects. BOOKSTORE_CRASH_ONLY is a comma-separated list of
+// POINT or POINT/SCENARIO. Otherwise, BOOKSTORE_SLICE=SEED selects a small sample. By default all
+// cases run.
 std::vector<Case> chosen_cases();
-bool whole_run();
-// `count` of the cases, each process among them, chosen by the seed.
+// Returns true if neither environment variable is set.
+bool is_full_run();
+// Returns up to `count` cases, chosen by `seed` and spread evenly over the processes.
 std::vector<Case> slice(const std::vector<Case>& cases, std::string_view seed, size_t count);
 
 }  // namespace bookstore::crash_points

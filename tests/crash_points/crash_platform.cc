@@ -14,9 +14,9 @@
 namespace bookstore::crash_points {
 namespace {
 
-constexpr base::DurationMs kAskEveryMs = 20;
+constexpr base::DurationMs kPollIntervalMs = 20;
 constexpr base::DurationMs kRestartDelayMaxMs = 60;
-constexpr postgres::Statement kDeadCards{
+constexpr postgres::Statement kCountStaleCards{
     "SELECT count(*) AS n FROM payment.vault JOIN orders.published_order_states o USING (order_id) "
     "WHERE o.state IN ('completed', 'failed', 'rejected', 'canceled')"};
 constexpr char kUnretired[] = "\nbookstore_executor_unretired ";
@@ -68,11 +68,11 @@ void CrashPlatform::disarm() {
   remove_markers();
 }
 
-void CrashPlatform::arm(const Case& one) {
+void CrashPlatform::arm(const Case& test_case) {
   disarm();
-  // In one piece: a process may look at any moment.
+  // Replaces the file atomically, because a process may read it at any time.
   const auto fresh = folder_ / "plan.new";
-  std::ofstream(fresh) << one.plan();
+  std::ofstream(fresh) << test_case.plan();
   std::filesystem::rename(fresh, base::CrashSwitch::plan_file(folder_));
 }
 
@@ -82,7 +82,7 @@ size_t CrashPlatform::fired() const {
   return count;
 }
 
-int CrashPlatform::ends() const {
+int CrashPlatform::exits() const {
   int sum = 0;
   for (const std::string& service : services()) sum += processes_->view(service).ends;
   return sum;
@@ -96,40 +96,40 @@ absl::StatusOr<int64_t> CrashPlatform::unretired() {
       const http::Response page,
       client.request("GET", "/metrics", {}, "", base::Deadline::after(processes_->clock(), 2'000)));
   const size_t at = page.body.find(kUnretired);
-  if (at == page.body.npos) return absl::NotFoundError("the executor's metrics lack its orders");
+  if (at == page.body.npos) return absl::NotFoundError("the executor does not export its count of unretired orders");
   int64_t count = 0;
   const char* begin = page.body.data() + at + sizeof(kUnretired) - 1;
   std::from_chars(begin, page.body.data() + page.body.size(), count);
   return count;
 }
 
-absl::Status CrashPlatform::wait_vault_swept(base::DurationMs within_ms) {
-  const auto deadline = base::Deadline::after(processes_->clock(), within_ms);
+absl::Status CrashPlatform::wait_vault_swept(base::DurationMs timeout_ms) {
+  const auto deadline = base::Deadline::after(processes_->clock(), timeout_ms);
   for (;;) {
-    BOOKSTORE_ASSIGN_OR_RETURN(const auto left, processes_->pool().query(kDeadCards, {}, deadline));
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto left, processes_->pool().query(kCountStaleCards, {}, deadline));
     if (left[0].int64("n") == 0) return absl::OkStatus();
-    if (deadline.remaining_ms(processes_->clock()) <= kAskEveryMs) {
+    if (deadline.remaining_ms(processes_->clock()) <= kPollIntervalMs) {
       return absl::DeadlineExceededError(std::to_string(left[0].int64("n")) +
-                                         " cards of orders that ended are still in the vault");
+                                         " cards of finished orders are still in the vault");
     }
-    std::this_thread::sleep_for(std::chrono::milliseconds(kAskEveryMs));
+    std::this_thread::sleep_for(std::chrono::milliseconds(kPollIntervalMs));
   }
 }
 
-absl::Status CrashPlatform::wait_unready(base::DurationMs within_ms) {
+absl::Status CrashPlatform::wait_unready(base::DurationMs timeout_ms) {
   const base::Clock& clock = processes_->clock();
-  const auto deadline = base::Deadline::after(clock, within_ms);
+  const auto deadline = base::Deadline::after(clock, timeout_ms);
   http::Client client("127.0.0.1", processes_->endpoints().http_port, clock);
   while (!deadline.passed(clock)) {
-    const auto answer = client.request("GET", "/readyz", {}, "", deadline);
-    if (answer.ok() && answer->status == 503) return absl::OkStatus();
-    std::this_thread::sleep_for(std::chrono::milliseconds(kAskEveryMs));
+    const auto response = client.request("GET", "/readyz", {}, "", deadline);
+    if (response.ok() && response->status == 503) return absl::OkStatus();
+    std::this_thread::sleep_for(std::chrono::milliseconds(kPollIntervalMs));
   }
-  return absl::DeadlineExceededError("the orchestrator still says that it is ready");
+  return absl::DeadlineExceededError("the orchestrator still reports that it is ready");
 }
 
-absl::Status CrashPlatform::wait_quiet(base::DurationMs within_ms) {
-  const auto deadline = base::Deadline::after(processes_->clock(), within_ms);
+absl::Status CrashPlatform::wait_idle(base::DurationMs timeout_ms) {
+  const auto deadline = base::Deadline::after(processes_->clock(), timeout_ms);
   for (const std::string& service : services()) {
     BOOKSTORE_RETURN_IF_ERROR(
         processes_->wait_ready(service, deadline.remaining_ms(processes_->clock())));
@@ -138,11 +138,11 @@ absl::Status CrashPlatform::wait_quiet(base::DurationMs within_ms) {
     const auto left = unretired();
     if (left.ok() && *left == 0) return absl::OkStatus();
     if (deadline.passed(processes_->clock())) {
-      return left.ok() ? absl::DeadlineExceededError("the executor still keeps " +
-                                                     std::to_string(*left) + " orders")
+      return left.ok() ? absl::DeadlineExceededError("the executor still has " +
+                                                     std::to_string(*left) + " unretired orders")
                        : left.status();
     }
-    std::this_thread::sleep_for(std::chrono::milliseconds(kAskEveryMs));
+    std::this_thread::sleep_for(std::chrono::milliseconds(kPollIntervalMs));
   }
 }
 

@@ -9,9 +9,9 @@
 
 namespace bookstore::crash_points {
 
-// A platform whose processes die where the armed case says. Without suggestions and without fraud
-// detection: neither writes anything of an order, and without a score an order is judged by its
-// amount alone, the same each time. One thread.
+// A test platform whose processes crash at the points of the armed case. It runs without the
+// suggestions and fraud services: neither writes order state, and without a fraud score the
+// decision depends only on the amount, which makes it deterministic. Not thread-safe.
 class CrashPlatform {
  public:
   CrashPlatform();
@@ -19,23 +19,24 @@ class CrashPlatform {
 
   absl::Status start();
   integration::TestPlatform& processes() { return *processes_; }
-  // What an operator shows.
+  // Returns the bearer token for the admin API.
   const std::string& admin_token() const { return admin_token_; }
 
-  void arm(const Case& one);
+  // Installs the crash plan of the case, replacing any previous plan.
+  void arm(const Case& test_case);
   void disarm();
-  // How many of the armed plan's points have fired.
+  // Returns how many crash points of the armed plan have fired.
   size_t fired() const;
 
-  // How often each service has ended so far, all together.
-  int ends() const;
-  // Until every service is ready and the executor keeps no order any more: all of them are
-  // projected and retired.
-  absl::Status wait_quiet(base::DurationMs within_ms);
-  // Until no card is left of an order that ended.
-  absl::Status wait_vault_swept(base::DurationMs within_ms);
-  // Until the orchestrator knows that it cannot work.
-  absl::Status wait_unready(base::DurationMs within_ms);
+  // Returns the total number of process exits of all services so far.
+  int exits() const;
+  // Waits until every service is ready and the executor has projected and retired all orders. Like
+  // the other waits, returns an error after `timeout_ms`.
+  absl::Status wait_idle(base::DurationMs timeout_ms);
+  // Waits until the vault holds no card of an order in a terminal state.
+  absl::Status wait_vault_swept(base::DurationMs timeout_ms);
+  // Waits until the orchestrator's /readyz returns 503.
+  absl::Status wait_unready(base::DurationMs timeout_ms);
 
  private:
   void remove_markers();
@@ -46,7 +47,7 @@ class CrashPlatform {
   std::unique_ptr<integration::TestPlatform> processes_;
 };
 
-// The services of such a platform.
+// Returns the names of the services that a CrashPlatform runs.
 const std::vector<std::string>& services();
 
 }  // namespace bookstore::crash_points

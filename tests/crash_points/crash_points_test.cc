@@ -1,6 +1,6 @@
-// kill -9 directly before and after every durable write of an order, in every course an order can
-// take: a shopper who asks again with the same key gets one answer, and whatever died has neither
-// lost nor doubled anything. `./bookstore test --suite crash-points`.
+// Kills a process with SIGKILL immediately before and after every durable write, in every order
+// scenario. Checks that retries with the same idempotency key get the same response and that no
+// effect is lost or duplicated. Run with `./bookstore test --suite crash-points`.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -21,64 +21,66 @@ namespace {
 
 using postgres::Statement;
 
-constexpr base::DurationMs kAnswerMs = 60'000;
-constexpr base::DurationMs kQueryMs = 10'000;
-constexpr base::DurationMs kFireMs = 30'000;
-constexpr base::DurationMs kSweepMs = 30'000;
+constexpr base::DurationMs kResponseTimeoutMs = 60'000;
+constexpr base::DurationMs kQueryTimeoutMs = 10'000;
+constexpr base::DurationMs kCrashTimeoutMs = 30'000;
+constexpr base::DurationMs kSweepTimeoutMs = 30'000;
 
-// The provider's test card that is declined when it is authorised, and one at tokenise.
+// Sandbox cards that are declined at authorisation and at tokenisation, respectively.
 constexpr char kDeclinedCard[] = "4000000000000002";
-constexpr char kRefusedCvcCard[] = "4000000000000127";
-// The provider authorises it and refuses the capture.
+constexpr char kWrongCvcCard[] = "4000000000000127";
+// Sandbox card whose authorisation succeeds and whose capture is declined.
 constexpr char kNoCaptureCard[] = "4000009910000002";
-// Without a score an order above 50.00 is for a person to decide.
+// Without a fraud score, an order above 50.00 goes to manual review.
 constexpr int kReviewCopies = 6;
 
-// What a dead orchestrator leaves behind waits for its lease: here its time is over at once.
-constexpr Statement kLapse{
+// Expires the leases on the shopper's orders, so that recovery from an orchestrator crash starts
+// immediately.
+constexpr Statement kExpireLeases{
     "UPDATE orders.orders SET lease_until = now() - interval '1 millisecond' "
     "WHERE customer_email = $1 AND state IN ('received', 'submitting')"};
-// The shopper's orders, and which of them the key names.
+// Selects the shopper's orders and whether the idempotency key refers to each.
 constexpr Statement kOrders{
     "SELECT o.order_id, o.state, o.state IN ('rejected', 'failed') AS bought_nothing, "
     "k.order_id IS NOT NULL AS has_key "
     "FROM orders.orders o LEFT JOIN orders.idempotency_key k USING (order_id) "
     "WHERE customer_email = $1 ORDER BY o.order_id"};
 
-// Somebody has counted the shelf.
-constexpr Statement kCount{
+// Sets the stock of a book, as a recount does.
+constexpr Statement kSetStock{
     "SELECT FROM inventory.import_stock(ARRAY[$1::text], ARRAY[$2::bigint], recount => true)"};
 
-struct Course {
+// The checkout request of a scenario and its expected result.
+struct ScenarioSpec {
   integration::TestBook book = integration::kPlenty;
   int copies = 1;
-  std::string card;  // empty: a good one
+  std::string card;  // Empty selects a valid card.
   int status = 202;
   std::string end;
 };
 
-// `card`: of the first form; those of the corrected ones are good.
-Course course_of(Scenario scenario) {
+// `card` applies to the first request only. Corrected requests use a valid card.
+ScenarioSpec spec_of(Scenario scenario) {
   switch (scenario) {
     case Scenario::kCompleted:
     case Scenario::kNoLeader:
       return {.end = "completed"};
     case Scenario::kCorrected:
     case Scenario::kSuperseded:
-      return {.card = kRefusedCvcCard, .end = "completed"};
+      return {.card = kWrongCvcCard, .end = "completed"};
     case Scenario::kDeclined:
       return {.card = kDeclinedCard, .end = "failed card_declined"};
-    case Scenario::kRefusedStock:
+    case Scenario::kOutOfStock:
       return {.book = integration::kSoldOut, .end = "failed out_of_stock"};
-    case Scenario::kRefusedCard:
-      return {.card = kRefusedCvcCard, .status = 422, .end = "rejected"};
+    case Scenario::kCardDeclinedAtTokenise:
+      return {.card = kWrongCvcCard, .status = 422, .end = "rejected"};
     case Scenario::kApproved:
       return {.copies = kReviewCopies, .end = "completed"};
     case Scenario::kRejected:
       return {.copies = kReviewCopies, .end = "rejected review_declined"};
     case Scenario::kAborted:
       return {.end = "failed aborted_by_operator"};
-    case Scenario::kGivenUp:
+    case Scenario::kCaptureDeclined:
       return {.card = kNoCaptureCard, .end = "failed aborted_by_operator"};
   }
   return {};
@@ -88,12 +90,12 @@ class CrashPoints : public ::testing::TestWithParam<Case> {
  protected:
   static void TearDownTestSuite() {
     if (platform_ != nullptr) {
-      const absl::Status swept = platform_->wait_vault_swept(kSweepMs);
+      const absl::Status swept = platform_->wait_vault_swept(kSweepTimeoutMs);
       EXPECT_TRUE(swept.ok()) << swept;
       expect_no_sanitizer_report();
     }
     platform_.reset();
-    if (whole_run()) write_table();
+    if (is_full_run()) write_table();
   }
 
   void SetUp() override {
@@ -105,7 +107,7 @@ class CrashPoints : public ::testing::TestWithParam<Case> {
     ASSERT_TRUE(started.ok()) << started;
   }
 
-  // A sanitizer in a service says what it found on stderr, at the latest when the service ends.
+  // Stops the services and checks their output. Sanitizers report on stderr, at the latest on exit.
   static void expect_no_sanitizer_report() {
     processes().stop();
     const std::string printed = processes().everything_printed();
@@ -115,11 +117,11 @@ class CrashPoints : public ::testing::TestWithParam<Case> {
     }
   }
 
-  // What one case broke must not be blamed on the next.
+  // Discards the platform after a failure, so that the failure cannot affect the next case.
   void TearDown() override {
     if (platform_ == nullptr) return;
     if (HasFailure()) {
-      results_[GetParam().name()] = "**fails**";
+      results_[GetParam().name()] = "**FAILED**";
       std::printf("replay it with: ./bookstore test --suite crash-points --only %s\n",
                   GetParam().name().c_str());
       platform_.reset();
@@ -128,78 +130,82 @@ class CrashPoints : public ::testing::TestWithParam<Case> {
     }
   }
 
-  // After each look at an order that has not ended: what its operators do.
+  // Performs the operator actions of the scenario. Called after each poll of an unfinished order.
   void operate(const std::string& order_id, const std::string& state) {
-    between(state);
-    Operator person(processes().endpoints(), processes().clock(), platform_->admin_token());
+    make_progress(state);
+    Operator admin(processes().endpoints(), processes().clock(), platform_->admin_token());
     const Scenario scenario = GetParam().scenario;
     if (state == "in_review") {
-      person.act(scenario == Scenario::kRejected ? "decline" : "approve", order_id);
-    } else if (state == "needs_attention" && scenario == Scenario::kGivenUp) {
-      // Once more, in case: the provider says no again.
+      admin.act(scenario == Scenario::kRejected ? "decline" : "approve", order_id);
+    } else if (state == "needs_attention" && scenario == Scenario::kCaptureDeclined) {
+      // Retries once; the provider declines the capture again.
       if (!retried_) {
-        retried_ = person.act("retry", order_id) == 200;
+        retried_ = admin.act("retry", order_id) == 200;
       } else {
-        person.act("abort", order_id);
+        admin.act("abort", order_id);
       }
-    } else if (state == "executing" && scenario == Scenario::kRefusedStock && !counted_) {
-      count_shelf(0);
-      counted_ = true;
+    } else if (state == "executing" && scenario == Scenario::kOutOfStock && !stock_cleared_) {
+      set_stock(0);
+      stock_cleared_ = true;
       processes().let_up("inventory");
     } else if (state == "executing" && scenario == Scenario::kAborted) {
-      // Refused is as good: an abort whose answer was lost has been decided.
-      const int status = person.act("abort", order_id);
+      // 409 also counts: an earlier abort took effect but its response was lost.
+      const int status = admin.act("abort", order_id);
       if (status == 200 || status == 409) processes().let_up("inventory");
     }
   }
 
-  // After each answer that is none: what must happen meanwhile for the story to go on.
-  void between(const std::string& heard) {
+  // Lets the scenario make progress after a non-final response: expires the leases of a crashed
+  // orchestrator and restarts an executor that was kept down.
+  void make_progress(const std::string& received) {
     const size_t fired = platform_->fired();
     if (fired > fired_) {
       fired_ = fired;
-      const auto& died =
-          fired <= GetParam().lead_in.size() ? GetParam().lead_in[fired - 1] : GetParam().point;
-      if (info(died.write).process == "orchestrator") lapse();
+      const auto& crashed =
+          fired <= GetParam().prerequisites.size() ? GetParam().prerequisites[fired - 1] : GetParam().point;
+      if (info(crashed.write).process == "orchestrator") expire_leases();
     }
-    if (heard == "503 no_leader" || heard == "503 outcome_unknown") processes().let_up("executor");
+    if (received == "503 no_leader" || received == "503 outcome_unknown") processes().let_up("executor");
   }
-  void lapse() {
-    const auto lapsed = processes().pool().query(kLapse, {shopper_.email}, query_deadline());
-    EXPECT_TRUE(lapsed.ok()) << lapsed.status();
-  }
-
-  void count_shelf(int copies) {
-    const auto counted =
-        processes().pool().query(kCount, {integration::kSoldOut.id, copies}, query_deadline());
-    EXPECT_TRUE(counted.ok()) << counted.status();
+  void expire_leases() {
+    const auto expired = processes().pool().query(kExpireLeases, {shopper_.email}, query_deadline());
+    EXPECT_TRUE(expired.ok()) << expired.status();
   }
 
-  void take_away(const std::string& service) {
+  void set_stock(int copies) {
+    const auto updated =
+        processes().pool().query(kSetStock, {integration::kSoldOut.id, copies}, query_deadline());
+    EXPECT_TRUE(updated.ok()) << updated.status();
+  }
+
+  // Kills the service and prevents the supervisor from restarting it.
+  void stop_service(const std::string& service) {
     processes().keep_down(service);
     const absl::Status killed = processes().kill_service(service);
     ASSERT_TRUE(killed.ok()) << killed;
-    ++expected_ends_;
+    ++expected_exits_;
     if (service != "executor") return;
-    // A Submit on a connection that is just dying would be unknown, not refused.
-    const absl::Status noticed = platform_->wait_unready(kFireMs);
+    // A Submit on a connection that is still closing would have an unknown outcome instead of
+    // failing definitely.
+    const absl::Status noticed = platform_->wait_unready(kCrashTimeoutMs);
     ASSERT_TRUE(noticed.ok()) << noticed;
-    // And the next one may still go to the leader that was: a stranger's order finds it gone.
+    // The next Submit may still go to the cached leader. Orders from other shoppers clear that
+    // cache.
     cli::Shop shop(processes().endpoints(), processes().clock());
-    std::string heard;
-    for (const auto deadline = within(kFireMs);
-         heard != "503 no_leader" && !deadline.passed(processes().clock());) {
-      const cli::Shopper stranger = cli::make_shopper(processes().clock(), processes().random());
-      heard = describe(
-          shop.checkout(cli::checkout_body(stranger, {integration::kPlenty.id, 1}),
-                        "stranger-" + base::make_ulid(processes().clock(), processes().random())));
+    std::string received;
+    for (const auto deadline = within(kCrashTimeoutMs);
+         received != "503 no_leader" && !deadline.passed(processes().clock());) {
+      const cli::Shopper other_shopper = cli::make_shopper(processes().clock(), processes().random());
+      received = describe(
+          shop.checkout(cli::checkout_body(other_shopper, {integration::kPlenty.id, 1}),
+                        "other-" + base::make_ulid(processes().clock(), processes().random())));
     }
-    ASSERT_EQ(heard, "503 no_leader");
+    ASSERT_EQ(received, "503 no_leader");
   }
 
-  // The points that fire after the shopper has heard everything.
+  // Waits for crash points that fire after the final response. Returns false on timeout.
   bool wait_until_fired(size_t count) {
-    const auto deadline = within(kFireMs);
+    const auto deadline = within(kCrashTimeoutMs);
     while (platform_->fired() < count) {
       if (deadline.passed(processes().clock())) return false;
       std::this_thread::sleep_for(std::chrono::milliseconds(10));
@@ -207,13 +213,15 @@ class CrashPoints : public ::testing::TestWithParam<Case> {
     return true;
   }
 
-  // The marker is there a moment before the supervisor hears of the death.
-  void wait_until_ended(int ends) {
-    const auto deadline = within(kFireMs);
-    while (platform_->ends() < ends && !deadline.passed(processes().clock()))
+  // Waits for the supervisor to count the exits. The marker file appears slightly earlier.
+  void wait_for_exits(int exits) {
+    const auto deadline = within(kCrashTimeoutMs);
+    while (platform_->exits() < exits && !deadline.passed(processes().clock()))
       std::this_thread::sleep_for(std::chrono::milliseconds(10));
   }
 
+  // Checks that the key refers to exactly this order and that the shopper's other orders failed or
+  // were rejected.
   void check_orders(const std::string& order_id) {
     const auto rows = processes().pool().query(kOrders, {shopper_.email}, query_deadline());
     ASSERT_TRUE(rows.ok()) << rows.status();
@@ -223,30 +231,31 @@ class CrashPoints : public ::testing::TestWithParam<Case> {
       if (row.boolean("has_key")) EXPECT_EQ(row.text("order_id"), order_id) << row.text("state");
       EXPECT_TRUE(row.boolean("has_key") || row.boolean("bought_nothing")) << row.text("state");
     }
-    EXPECT_EQ(named, 1) << "orders that one key names";
+    EXPECT_EQ(named, 1) << "number of orders that the idempotency key refers to";
   }
 
-  void check_invariants(const std::vector<std::string>& promised) {
-    // Strangers, too: whose Submit got lost is taken over when its lease is over.
-    const absl::Status rest = cli::wait_for_rest(processes().pool(), within(kAnswerMs));
-    ASSERT_TRUE(rest.ok()) << rest;
-    const auto report = cli::audit(processes().pool(), query_deadline(), promised);
+  void check_invariants(const std::vector<std::string>& accepted_ids) {
+    // Also waits for the other shoppers' orders: one whose Submit was lost is taken over when its
+    // lease expires.
+    const absl::Status drained = cli::wait_for_rest(processes().pool(), within(kResponseTimeoutMs));
+    ASSERT_TRUE(drained.ok()) << drained;
+    const auto report = cli::audit(processes().pool(), query_deadline(), accepted_ids);
     ASSERT_TRUE(report.ok()) << report.status();
     EXPECT_TRUE(report->ok()) << report->to_string();
-    const auto parked = report->figures.find("orders needs_attention");
-    EXPECT_TRUE(parked == report->figures.end()) << "parked orders: " << parked->second;
+    const auto needs_attention = report->figures.find("orders needs_attention");
+    EXPECT_TRUE(needs_attention == report->figures.end()) << "orders that need attention: " << needs_attention->second;
   }
 
   static integration::TestPlatform& processes() { return platform_->processes(); }
   base::Deadline within(base::DurationMs duration_ms) const {
     return base::Deadline::after(processes().clock(), duration_ms);
   }
-  base::Deadline query_deadline() const { return within(kQueryMs); }
+  base::Deadline query_deadline() const { return within(kQueryTimeoutMs); }
 
   static void write_table() {
     const std::string file = std::string(BOOKSTORE_SOURCE_DIR) + "/build/crash-points.md";
     std::ofstream(file) << render_table(results_);
-    std::printf("what became of each order: %s\n", file.c_str());
+    std::printf("result table: %s\n", file.c_str());
   }
 
   static inline std::unique_ptr<CrashPlatform> platform_;
@@ -254,79 +263,80 @@ class CrashPoints : public ::testing::TestWithParam<Case> {
 
   cli::Shopper shopper_;
   size_t fired_ = 0;
-  int expected_ends_ = 0;
+  int expected_exits_ = 0;
   bool retried_ = false;
-  bool counted_ = false;
+  bool stock_cleared_ = false;
 };
 
-TEST_P(CrashPoints, NothingIsLostOrDoubled) {
-  const Case& one = GetParam();
-  const Course course = course_of(one.scenario);
+TEST_P(CrashPoints, NoEffectIsLostOrDuplicated) {
+  const Case& test_case = GetParam();
+  const ScenarioSpec spec = spec_of(test_case.scenario);
   shopper_ = cli::make_shopper(processes().clock(), processes().random());
-  const std::string good_form = cli::checkout_body(shopper_, {course.book.id, course.copies});
-  if (!course.card.empty()) shopper_.card_number = course.card;
-  PatientClient client(processes().endpoints(), processes().clock(),
-                       cli::checkout_body(shopper_, {course.book.id, course.copies}),
+  const std::string valid_body = cli::checkout_body(shopper_, {spec.book.id, spec.copies});
+  if (!spec.card.empty()) shopper_.card_number = spec.card;
+  CheckoutClient client(processes().endpoints(), processes().clock(),
+                       cli::checkout_body(shopper_, {spec.book.id, spec.copies}),
                        "crash-" + base::make_ulid(processes().clock(), processes().random()));
-  const int ends_before = platform_->ends();
-  expected_ends_ = static_cast<int>(one.lead_in.size()) + 1;
-  if (one.scenario == Scenario::kNoLeader) ASSERT_NO_FATAL_FAILURE(take_away("executor"));
-  if (one.scenario == Scenario::kRefusedStock) count_shelf(1);
-  if (one.scenario == Scenario::kAborted || one.scenario == Scenario::kRefusedStock) {
-    ASSERT_NO_FATAL_FAILURE(take_away("inventory"));
+  const int exits_before = platform_->exits();
+  expected_exits_ = static_cast<int>(test_case.prerequisites.size()) + 1;
+  if (test_case.scenario == Scenario::kNoLeader) ASSERT_NO_FATAL_FAILURE(stop_service("executor"));
+  if (test_case.scenario == Scenario::kOutOfStock) set_stock(1);
+  if (test_case.scenario == Scenario::kAborted || test_case.scenario == Scenario::kOutOfStock) {
+    ASSERT_NO_FATAL_FAILURE(stop_service("inventory"));
   }
-  platform_->arm(one);
+  platform_->arm(test_case);
 
-  const auto step = [&](const std::string& heard) {
-    between(heard);
-    if (one.scenario == Scenario::kSuperseded) client.correct(good_form);
+  const auto step = [&](const std::string& received) {
+    make_progress(received);
+    if (test_case.scenario == Scenario::kSuperseded) client.correct(valid_body);
   };
-  auto answer = client.buy(within(kAnswerMs), step);
-  if (one.scenario == Scenario::kCorrected && answer.ok()) {
-    EXPECT_EQ(answer->status, 422) << answer->body;
-    client.correct(good_form);
-    answer = client.buy(within(kAnswerMs), step);
+  auto response = client.buy(within(kResponseTimeoutMs), step);
+  if (test_case.scenario == Scenario::kCorrected && response.ok()) {
+    EXPECT_EQ(response->status, 422) << response->body;
+    client.correct(valid_body);
+    response = client.buy(within(kResponseTimeoutMs), step);
   }
-  ASSERT_TRUE(answer.ok()) << answer.status();
-  EXPECT_EQ(answer->status, course.status) << answer->body;
-  const auto body = json::parse(answer->body);
-  ASSERT_TRUE(body.ok()) << answer->body;
-  const bool accepted = answer->status == 202;
+  ASSERT_TRUE(response.ok()) << response.status();
+  EXPECT_EQ(response->status, spec.status) << response->body;
+  const auto body = json::parse(response->body);
+  ASSERT_TRUE(body.ok()) << response->body;
+  const bool accepted = response->status == 202;
   const std::string order_id = cli::text_at(*body, accepted ? "/id" : "/order_id");
   std::string end = "rejected";
   if (accepted) {
-    const auto ended = client.end_of(order_id, within(kAnswerMs),
+    const auto ended = client.wait_for_end(order_id, within(kResponseTimeoutMs),
                                      [&](const std::string& state) { operate(order_id, state); });
     ASSERT_TRUE(ended.ok()) << ended.status();
     end = *ended;
   }
-  EXPECT_EQ(end, course.end);
-  ASSERT_TRUE(wait_until_fired(one.lead_in.size() + 1)) << "not reached: " << one.plan();
-  wait_until_ended(ends_before + expected_ends_);
-  const absl::Status quiet = platform_->wait_quiet(kAnswerMs);
-  ASSERT_TRUE(quiet.ok()) << quiet;
-  EXPECT_EQ(platform_->ends() - ends_before, expected_ends_) << processes().unexpected_ends();
+  EXPECT_EQ(end, spec.end);
+  ASSERT_TRUE(wait_until_fired(test_case.prerequisites.size() + 1)) << "not reached: " << test_case.plan();
+  wait_for_exits(exits_before + expected_exits_);
+  const absl::Status idle = platform_->wait_idle(kResponseTimeoutMs);
+  ASSERT_TRUE(idle.ok()) << idle;
+  EXPECT_EQ(platform_->exits() - exits_before, expected_exits_) << processes().unexpected_ends();
 
-  // Who bought nothing may try again under the same key, and would.
+  // Checks the replay only for completed orders. After a failed order, the same key starts a new
+  // attempt.
   const bool bought = end == "completed";
   for (int again = 0; bought && again < 2; ++again) {
-    const auto replay = client.buy(within(kAnswerMs), step);
+    const auto replay = client.buy(within(kResponseTimeoutMs), step);
     ASSERT_TRUE(replay.ok()) << replay.status();
-    EXPECT_EQ(replay->status, answer->status);
-    EXPECT_EQ(replay->body, answer->body);
+    EXPECT_EQ(replay->status, response->status);
+    EXPECT_EQ(replay->body, response->body);
     EXPECT_EQ(replay->headers.get("Idempotency-Replayed"), "true");
   }
   check_orders(order_id);
   check_invariants(accepted ? std::vector{order_id} : std::vector<std::string>{});
   if (!HasFailure()) {
-    results_[one.name()] =
+    results_[test_case.name()] =
         end.substr(0, end.find(' ')) + (end == "completed" ? ", 1 capture" : ", 0 captures");
   }
 }
 
 INSTANTIATE_TEST_SUITE_P(All, CrashPoints, ::testing::ValuesIn(chosen_cases()),
-                         [](const auto& tried) {
-                           std::string name = tried.param.name();
+                         [](const auto& test_info) {
+                           std::string name = test_info.param.name();
                            std::replace(name.begin(), name.end(), '.', '_');
                            std::replace(name.begin(), name.end(), '/', '_');
                            return name;

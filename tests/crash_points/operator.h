@@ -8,17 +8,19 @@
 
 namespace bookstore::crash_points {
 
-// Who decides about orders that wait for a person, by the admin routes.
+// Performs operator actions on orders through the admin API, for the crash-points suite. Not
+// thread-safe.
 class Operator {
  public:
-  // The token of the platform's operators: 64 hex digits.
+  // `token` is the platform's admin token (64 hex digits).
   Operator(const platform::Endpoints& endpoints, const base::Clock& clock, std::string token)
       : clock_(clock),
         http_("127.0.0.1", endpoints.http_port, clock),
         authorization_("Bearer " + std::move(token)) {}
 
-  // "approve", "decline", "retry", "abort". The status of the answer: 200 done, 409 refused; 0 and
-  // 503 when nobody knows: the order's state says what to do next.
+  // Posts `action` ("approve", "decline", "retry" or "abort") and returns the HTTP status, or 0 if
+  // there was no response. 200 means applied and 409 rejected. After 0 or 503 the outcome is
+  // unknown, and the caller must read the order's state.
   int act(const std::string& action, const std::string& order_id);
 
  private:

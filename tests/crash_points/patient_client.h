@@ -9,10 +9,11 @@
 
 namespace bookstore::crash_points {
 
-// A shopper as the API asks for: the same body with the same key, until there is an answer.
-class PatientClient {
+// The shopper of the crash-points suite. Retries one checkout with the same idempotency key until
+// it gets a final response. Not thread-safe.
+class CheckoutClient {
  public:
-  PatientClient(const platform::Endpoints& endpoints, const base::Clock& clock, std::string body,
+  CheckoutClient(const platform::Endpoints& endpoints, const base::Clock& clock, std::string body,
                 std::string key)
       : clock_(clock),
         shop_(endpoints, clock),
@@ -20,15 +21,17 @@ class PatientClient {
         body_(std::move(body)),
         key_(std::move(key)) {}
 
-  // Retries what may be retried; `between` hears each answer that is none ("503 no_leader",
-  // "no connection"). DEADLINE_EXCEEDED names them.
+  // Posts the checkout until the status is 200, 202, 400 or 422. Calls `on_retry` with a
+  // description of every other result ("503 no_leader", "no response"). Returns DeadlineExceeded,
+  // listing those results, if `deadline` passes.
   absl::StatusOr<http::Response> buy(base::Deadline deadline,
-                                     const std::function<void(const std::string&)>& between);
-  // From the next try on the shopper sends another form, with the same key.
+                                     const std::function<void(const std::string&)>& on_retry);
+  // Replaces the request body for later attempts. The key stays the same.
   void correct(std::string body) { body_ = std::move(body); }
-  // The order's state once it has ended: "failed card_declined". `between` hears the states before.
-  absl::StatusOr<std::string> end_of(const std::string& order_id, base::Deadline deadline,
-                                     const std::function<void(const std::string&)>& between);
+  // Polls the order until it ends and returns its state and reason, e.g. "failed card_declined".
+  // Calls `on_retry` with the state after every earlier poll. Returns DeadlineExceeded on timeout.
+  absl::StatusOr<std::string> wait_for_end(const std::string& order_id, base::Deadline deadline,
+                                     const std::function<void(const std::string&)>& on_retry);
 
  private:
   const base::Clock& clock_;
@@ -38,7 +41,7 @@ class PatientClient {
   const std::string key_;
 };
 
-// "503 no_leader", "202".
-std::string describe(const absl::StatusOr<http::Response>& answer);
+// Returns the status and problem code ("503 no_leader", "202"), or "no response".
+std::string describe(const absl::StatusOr<http::Response>& response);
 
 }  // namespace bookstore::crash_points

@@ -6,9 +6,9 @@ namespace bookstore::crash_points {
 
 std::string render_table(const Results& ran) {
   Results results;
-  for (const Case& one : all_cases()) results[one.name()] = "not run";
+  for (const Case& test_case : all_cases()) results[test_case.name()] = "not run";
   for (const auto& [name, result] : ran) results[name] = result;
-  std::string header = "| process | dies |";
+  std::string header = "| process | crash point |";
   std::string line = "|---|---|";
   for (const Scenario scenario : kScenarios) {
     std::string title(name_of(scenario));
@@ -18,7 +18,7 @@ std::string render_table(const Results& ran) {
   }
   std::string text = header + "\n" + line + "\n";
   for (const base::CrashPoint point : base::all_crash_points()) {
-    if (of_clean_up(point.write)) continue;
+    if (is_clean_up_write(point.write)) continue;
     text += "| " + std::string(info(point.write).process) + " | " + base::name_of(point) + " |";
     for (const Scenario scenario : kScenarios) {
       const auto result = results.find(Case{point, scenario, {}}.name());

@@ -5,13 +5,15 @@
 
 #include "cases.h"
 
-// What a whole run of the suite found: a row a point, a column a scenario. Written into build/.
+// Renders the results of a full run of the crash-points suite, with one row per crash point and one
+// column per scenario. The suite writes the table to build/crash-points.md.
 namespace bookstore::crash_points {
 
-// Case name → "completed, 1 capture".
+// Maps a case name to its result, e.g. "completed, 1 capture".
 using Results = std::map<std::string, std::string>;
 
-// Markdown. "–": the course does not pass there.
+// Returns a Markdown table. "–" marks a scenario that does not reach the point, and "not run" a
+// case that is missing from `results`.
 std::string render_table(const Results& results);
 
 }  // namespace bookstore::crash_points

@@ -1,4 +1,4 @@
-// What the documents say about the code, checked against the code.
+// Checks that the documentation is consistent with the code.
 #include <gtest/gtest.h>
 
 #include <cstdlib>
@@ -23,7 +23,8 @@ std::string read(const std::filesystem::path& path) {
   return text.value_or("");
 }
 
-// The page with what lies between the marks replaced; empty without them.
+// Returns `page` with the text between the order-states markers replaced by `drawing`, or "" if the
+// markers are missing.
 std::string with_drawing(const std::string& page, const std::string& drawing) {
   const std::string begin = "<!-- order-states -->\n", end = "<!-- /order-states -->";
   const size_t from = page.find(begin), to = page.find(end);
@@ -31,11 +32,12 @@ std::string with_drawing(const std::string& page, const std::string& drawing) {
   return page.substr(0, from + begin.size()) + drawing + page.substr(to);
 }
 
-// BOOKSTORE_REWRITE_DOCS=1 writes the drawing of today's table into the page; read the difference.
-TEST(Docs, TheStateDrawingIsTheTable) {
+// Run with BOOKSTORE_REWRITE_DOCS=1 to regenerate the diagram from the transition table, then
+// review the diff.
+TEST(Docs, StateDiagramMatchesTransitionTable) {
   const std::string page = read("docs/ARCHITECTURE.md");
   const std::string drawn = with_drawing(page, "```mermaid\n" + orders::mermaid() + "```\n");
-  ASSERT_NE(drawn, "") << "docs/ARCHITECTURE.md has lost its order-states marks";
+  ASSERT_NE(drawn, "") << "docs/ARCHITECTURE.md has no order-states markers";
   if (std::getenv("BOOKSTORE_REWRITE_DOCS") != nullptr && drawn != page) {
     std::ofstream(kRoot / "docs/ARCHITECTURE.md") << drawn;
     return;
@@ -43,7 +45,8 @@ TEST(Docs, TheStateDrawingIsTheTable) {
   EXPECT_EQ(page, drawn) << "run docs_test with BOOKSTORE_REWRITE_DOCS=1";
 }
 
-// Every page but the history: decisions and measurements name files as they were.
+// Returns README.md and the top-level pages of docs/. ADRs and measurements are historical records
+// that may name old files, so they are excluded.
 std::vector<std::string> pages() {
   std::vector<std::string> all = {"README.md"};
   for (const auto& entry : std::filesystem::directory_iterator(kRoot / "docs")) {
@@ -53,7 +56,7 @@ std::vector<std::string> pages() {
   return all;
 }
 
-TEST(Docs, EveryFileThatAPageNamesExists) {
+TEST(Docs, ReferencedFilesExist) {
   const std::regex path_pattern(
       "`((?:src|apps|db|data|docs|proto|tests|cmake|tools)/[A-Za-z0-9_./]+)`");
   for (const std::string& page : pages()) {
@@ -62,13 +65,13 @@ TEST(Docs, EveryFileThatAPageNamesExists) {
       const std::filesystem::path named = (*it)[1].str();
       EXPECT_TRUE(std::filesystem::exists(kRoot / named) ||
                   std::filesystem::exists((kRoot / named).string() + ".cc"))
-          << page << " names " << named;
+          << page << " references missing file " << named;
     }
   }
 }
 
-// "`src/domain/orders/state.cc`: `legal_move(`" promises that the reader finds it there.
-TEST(Docs, EveryLineThatAPageQuotesIsInItsFile) {
+// Checks references of the form "`src/domain/orders/state.cc`: `is_legal_transition(`".
+TEST(Docs, QuotedCodeExistsInItsFile) {
   const std::regex quote_pattern("`(src/[a-z0-9_/.]+)`: `([^`]+)`");
   size_t quotes = 0;
   for (const std::string& page : pages()) {
@@ -82,8 +85,9 @@ TEST(Docs, EveryLineThatAPageQuotesIsInItsFile) {
   EXPECT_GT(quotes, 0u);
 }
 
-// An operator looks a line of the log up in the table; what it names has to be what is written.
-TEST(Docs, EveryEventOfTheLogTableIsWritten) {
+// Operators look up log events in the table in docs/failure-model.md, so each event listed there
+// must exist in the source code.
+TEST(Docs, DocumentedLogEventsExist) {
   std::string written;
   for (const auto& entry : std::filesystem::recursive_directory_iterator(kRoot / "src")) {
     const std::string name = entry.path().filename();
@@ -105,8 +109,8 @@ TEST(Docs, EveryEventOfTheLogTableIsWritten) {
   EXPECT_GT(events, 20u);
 }
 
-// The rules of docs/protocol.md have numbers that stay; the code cites them.
-TEST(Docs, EveryRuleThatIsCitedExists) {
+// Source files cite the rules in docs/protocol.md by their stable numbers.
+TEST(Docs, CitedProtocolRulesExist) {
   const std::string rules = read("docs/protocol.md");
   const std::regex cited_pattern("protocol\\.md ([A-Z][0-9]+)");
   for (const char* folder : {"src", "apps", "tests", "bench"}) {

@@ -1,5 +1,6 @@
-// The shop sells while the first of its two PostgreSQL servers dies and the standby takes over: no
-// accepted order is lost, nobody is charged twice, and the shop goes on within seconds.
+// Places orders continuously while the PostgreSQL primary fails and its standby is promoted, or
+// while the database has a temporary outage. Checks that no accepted order is lost, no card is
+// charged twice, and checkouts resume within seconds.
 #include <stdlib.h>
 
 #include <chrono>
@@ -19,14 +20,15 @@ namespace {
 using postgres::TwoServers;
 
 constexpr int kShoppers = 4;
-constexpr base::DurationMs kOrderEveryMs = 250;  // each shopper: four a second
-// On two busy cores; a second or two where nothing else runs.
+constexpr base::DurationMs kOrderEveryMs = 250;  // Four orders per second per shopper.
+// Maximum time until checkouts resume. Sized for two busy cores; an idle host needs a second or
+// two.
 constexpr base::DurationMs kSellsAgainMs = 15'000;
 
-// Longer than every deadline of ours, on a busy machine.
+// Maximum response time. Exceeds every deadline of the platform, with a margin for a busy host.
 constexpr base::DurationMs kLongestAnswerMs = 8'000;
 
-// What shoppers heard, and when.
+// Records the outcome and latency of each checkout. Thread-safe.
 class Heard {
  public:
   void add(const absl::StatusOr<http::Response>& answer, base::SteadyMs asked_ms,
@@ -39,7 +41,7 @@ class Heard {
       return;
     }
     ++refused_[answer.ok() ? std::to_string(answer->status) + " " + text_of(answer, "/code")
-                           : "no answer"];
+                           : "no response"];
   }
   std::vector<std::string> accepted() const {
     const std::lock_guard lock(mutex_);
@@ -67,11 +69,12 @@ class Heard {
   }
 
  private:
-  mutable std::mutex mutex_;  // guards what follows
+  mutable std::mutex mutex_;  // Guards the members below.
   std::vector<std::string> accepted_;
   std::map<std::string, int> refused_;
+  // Time of the last accepted order.
   base::SteadyMs last_ms_ = 0;
-  base::DurationMs longest_ms_ = 0;  // until an answer
+  base::DurationMs longest_ms_ = 0;  // Highest response latency.
 };
 
 class Failover : public ::testing::Test {
@@ -80,7 +83,7 @@ class Failover : public ::testing::Test {
     const absl::Status up = servers_.start([this](const std::filesystem::path& folder) {
       auto disk = chaos::SmallDisk::mount(folder);
       if (disk.ok()) disk_ = *std::move(disk);
-      return absl::OkStatus();  // who may not mount does without a full one
+      return absl::OkStatus();  // Without mount permission, skip the disk-full case.
     });
     ASSERT_TRUE(up.ok()) << up;
     setenv("BOOKSTORE_TEST_DATABASE", servers_.conninfo().c_str(), 1);
@@ -96,7 +99,7 @@ class Failover : public ::testing::Test {
     ASSERT_TRUE(wait_for_orders(kShoppers * 5, 60'000)) << heard_.refused();
   }
 
-  // Everybody goes home, and the books are checked.
+  // Stops the load, waits for all orders to finish and runs the audit.
   void close_the_shop() {
     shoppers_.clear();
     const auto by = base::Deadline::after(clock(), 60'000);
@@ -107,7 +110,7 @@ class Failover : public ::testing::Test {
     EXPECT_TRUE(report->ok()) << report->to_string();
     EXPECT_EQ(platform_->unexpected_ends(), "");
     EXPECT_LT(heard_.longest_ms(), kLongestAnswerMs);
-    std::printf("%zu accepted and ended, the longest answer took %ld ms; refused: %s\n",
+    std::printf("%zu orders finished; slowest response: %ld ms; errors: %s\n",
                 heard_.accepted().size(), long(heard_.longest_ms()), heard_.refused().c_str());
   }
 
@@ -117,7 +120,8 @@ class Failover : public ::testing::Test {
     return answer.ok() ? *std::move(answer) : http::Response{.status = 0};
   }
 
-  // Everybody asks again with the same key until there is an answer, as a shop's page does.
+  // Places orders at a fixed rate. Like the shop's pages, retries each with the same key until it
+  // is accepted.
   void shop_steadily(std::stop_token stop) {
     cli::Shop shop(platform_->endpoints(), clock());
     base::SystemRandom random;
@@ -131,7 +135,7 @@ class Failover : public ::testing::Test {
         const auto answer = shop.checkout(body, key);
         heard_.add(answer, asked_ms, clock().steady_ms());
         accepted = answer.ok() && answer->status == 202;
-        next += std::chrono::milliseconds(kOrderEveryMs);  // the load's rate, not a wait
+        next += std::chrono::milliseconds(kOrderEveryMs);  // Paces the load.
         std::this_thread::sleep_until(next);
         if (stop.stop_requested()) return;
       }
@@ -141,12 +145,12 @@ class Failover : public ::testing::Test {
   bool wait_for_orders(size_t count, base::DurationMs within_ms) {
     const auto by = base::Deadline::after(clock(), within_ms);
     while (heard_.accepted().size() < count && !by.passed(clock())) {
-      std::this_thread::sleep_for(std::chrono::milliseconds(20));  // the load's, again
+      std::this_thread::sleep_for(std::chrono::milliseconds(20));  // Polling interval.
     }
     return heard_.accepted().size() >= count;
   }
 
-  // The first check of /readyz that says no, with its reason; "all ready".
+  // Returns "all ready" if /readyz returns 200, otherwise the response body or transport error.
   std::string readiness() {
     http::Client client("127.0.0.1", platform_->endpoints().http_port, clock());
     const auto answer =
@@ -154,6 +158,7 @@ class Failover : public ::testing::Test {
     if (!answer.ok()) return std::string(answer.status().message());
     return answer->status == 200 ? "all ready" : answer->body;
   }
+  // Waits up to 20 s for readiness() to contain `text`.
   bool says(const std::string& text) {
     const auto by = base::Deadline::after(clock(), 20'000);
     while (readiness().find(text) == std::string::npos && !by.passed(clock())) {
@@ -164,17 +169,17 @@ class Failover : public ::testing::Test {
   const base::Clock& clock() const { return servers_.clock(); }
 
   TwoServers servers_;
-  std::unique_ptr<chaos::SmallDisk> disk_;  // of the first
+  std::unique_ptr<chaos::SmallDisk> disk_;  // Disk of the first server; may be null.
   std::unique_ptr<TestPlatform> platform_;
   Heard heard_;
   std::vector<std::jthread> shoppers_;
 };
 
-TEST_F(Failover, TheShopGoesOnWithWhatItPromised) {
+TEST_F(Failover, CheckoutsResumeAfterPromotionWithoutLosingOrders) {
   const base::SteadyMs killed_ms = clock().steady_ms();
   ASSERT_TRUE(servers_.kill(TwoServers::kFirst).ok());
   const http::Response shelf = browse();
-  EXPECT_EQ(shelf.status, 200) << "readers see what was there";
+  EXPECT_EQ(shelf.status, 200) << "the catalogue should be served from the cache";
   EXPECT_TRUE(shelf.headers.has("Age"));
   const absl::Status promoted = servers_.promote(TwoServers::kSecond);
   ASSERT_TRUE(promoted.ok()) << promoted;
@@ -186,7 +191,7 @@ TEST_F(Failover, TheShopGoesOnWithWhatItPromised) {
   EXPECT_TRUE(wait_for_orders(before + 40, 60'000)) << heard_.refused();
   EXPECT_TRUE(says("synchronous_standby_names is empty")) << readiness();
 
-  // The first comes back as the second's standby.
+  // The old primary rejoins as the standby of the new one.
   const absl::Status rejoined = servers_.rejoin(TwoServers::kFirst);
   ASSERT_TRUE(rejoined.ok()) << rejoined;
   const absl::Status confirmed = servers_.wait_for_standby(TwoServers::kSecond, true);
@@ -195,7 +200,7 @@ TEST_F(Failover, TheShopGoesOnWithWhatItPromised) {
   close_the_shop();
 }
 
-// Something that happens to a database and ends.
+// A temporary database outage, with functions that start and end it.
 struct Trouble {
   const char* name;
   std::function<absl::Status(TwoServers&)> begin, end;
@@ -224,21 +229,21 @@ std::vector<Trouble> troubles(chaos::SmallDisk* disk) {
        [](auto& servers) { return servers.run(kFirst, "ALTER ROLE shop CONNECTION LIMIT -1"); }},
       {"read-only", set("default_transaction_read_only", "on"),
        set("default_transaction_read_only", "off")},
-      {"standing still", freeze(kFirst, true), freeze(kFirst, false)},
-      // Then every commit is done at the first, and nobody may rely on it.
-      {"its standby standing still", freeze(TwoServers::kSecond, true),
+      {"frozen", freeze(kFirst, true), freeze(kFirst, false)},
+      // Commits are then applied on the primary but not confirmed, so they must not be relied on.
+      {"standby frozen", freeze(TwoServers::kSecond, true),
        freeze(TwoServers::kSecond, false)},
   };
   if (disk == nullptr) return all;
-  all.push_back({"its disk full", [disk](auto&) { return disk->fill(); },
+  all.push_back({"disk full", [disk](auto&) { return disk->fill(); },
                  [disk](auto& servers) {
                    disk->empty();
-                   return servers.start_again(kFirst);  // PostgreSQL may have given up
+                   return servers.start_again(kFirst);  // PostgreSQL may have shut down.
                  }});
   return all;
 }
 
-TEST_F(Failover, WhatEndsByItselfIsWaitedFor) {
+TEST_F(Failover, CheckoutsResumeAfterTemporaryOutages) {
   for (const Trouble& trouble : troubles(disk_.get())) {
     const size_t refused = heard_.refusals();
     const absl::Status begun = trouble.begin(servers_);
@@ -247,13 +252,13 @@ TEST_F(Failover, WhatEndsByItselfIsWaitedFor) {
     while (heard_.refusals() < refused + kShoppers && !by.passed(clock())) {
       EXPECT_EQ(browse().status, 200) << trouble.name;
     }
-    EXPECT_GE(heard_.refusals(), refused + kShoppers) << trouble.name << ": nobody noticed";
+    EXPECT_GE(heard_.refusals(), refused + kShoppers) << trouble.name << ": the outage caused too few errors";
     const absl::Status ended = trouble.end(servers_);
     ASSERT_TRUE(ended.ok()) << trouble.name << ": " << ended;
     const size_t before = heard_.accepted().size();
     const base::SteadyMs ended_ms = clock().steady_ms();
     EXPECT_TRUE(wait_for_orders(before + 1, kSellsAgainMs)) << trouble.name;
-    std::printf("%s: an order %ld ms after its end\n", trouble.name,
+    std::printf("%s: next order accepted %ld ms after the outage\n", trouble.name,
                 long(heard_.last_ms() - ended_ms));
     EXPECT_TRUE(wait_for_orders(before + 20, 60'000)) << trouble.name;
   }

@@ -21,7 +21,7 @@ const std::string& caller_of(const PlayNetwork::Passage& passage) {
   return passage.answer ? passage.way.to : passage.way.from;
 }
 
-// As PostgreSQL turns everybody away while it recovers from a crash.
+// Returns the ErrorResponse message (SQLSTATE 57P03) that PostgreSQL sends during crash recovery.
 std::string recovering() {
   using namespace std::string_view_literals;
   constexpr auto fields = "SFATAL\0VFATAL\0C57P03\0Mthe database system is in recovery mode\0"sv;
@@ -38,6 +38,7 @@ std::string joined(const std::vector<Frame>& frames) {
   return bytes;
 }
 
+// Replaces each response in `frames` with an INTERNAL error and keeps the control frames.
 std::string with_errors(const std::vector<Frame>& frames) {
   std::string bytes;
   for (const Frame& frame : frames) {
@@ -78,7 +79,8 @@ void Spoiler::end() {
   strike_ = nullptr;
 }
 
-// The first that names the shopper is the orchestrator's claim of the order, in the database.
+// Extracts the order id from the first message that contains the shopper's e-mail address, which is
+// the orchestrator's claim query to PostgreSQL.
 void Spoiler::learn(std::string_view bytes) {
   if (email_.empty() || !order_id_.empty() || bytes.find(email_) == bytes.npos) return;
   const size_t at = bytes.find(kOrderBegins);

@@ -12,58 +12,64 @@
 
 namespace bookstore::faults {
 
-// Spoils what a service, or the database, is told and what it says. Any thread.
+// Drops or corrupts the traffic of one service, or of PostgreSQL, for the fault matrix tests. It is
+// installed as the interceptor of the platform's fault proxy, and can trigger on the request or
+// response for one particular order. Thread-safe.
 class Spoiler {
  public:
   enum class Way {
     kNot,
-    kGone,       // whoever calls is cut off at once
-    kErrors,     // each call fails; the database lets nobody in
-    kGarbage,    // its answers are no protocol
-    kCutAnswer,  // the first answer about the order ends in the middle, and the connection with it
-    kStrikeAtRequest,  // when it is asked about the order, `strike`, and it never hears of it
-    kStrikeAtAnswer,   // when it has answered about the order, `strike`, and nobody hears it
+    kGone,  // Resets every connection as soon as it carries data.
+    kErrors,  // Fails every RPC with INTERNAL; PostgreSQL returns a FATAL error.
+    kGarbage,  // Overwrites responses with invalid bytes.
+    kCutAnswer,  // Cuts the order's first response in half and resets the connection.
+    kStrikeAtRequest,  // Drops the order's request and runs `trigger`.
+    kStrikeAtAnswer,  // Drops the order's response and runs `trigger`.
   };
   struct Target {
     std::string service;
-    std::string caller;  // only of whose name begins so
+    std::string caller;  // Prefix of the caller's name. Empty matches all callers.
   };
 
   explicit Spoiler(const base::Clock& clock) : clock_(clock) {}
 
-  // The next order is that of a shopper with this address.
+  // Tracks the next order of the shopper with this e-mail address.
   void expect(const std::string& email);
-  // `strike` is called once, by the thread that carries the bytes.
+  // Starts injecting the fault. In the two trigger modes, `trigger` is called at most once, on the
+  // proxy thread that forwards the bytes.
   void begin(Target target, Way way, std::function<void()> strike = nullptr);
-  // kGone, for so long.
+  // Switches the current target to Mode::kDown for `duration_ms`.
   void be_gone(base::DurationMs duration_ms);
+  // Stops injecting faults.
   void end();
 
-  // For PlayNetwork.
+  // Inspects and possibly modifies `bytes`. Returns false if the proxy must reset the connection
+  // after forwarding them.
   bool pass(const platform::PlayNetwork::Passage& passage, std::string& bytes);
 
  private:
   struct Talk {
-    Frames asked{/*of_caller=*/true}, answered{/*of_caller=*/false};
+    Frames asked{/*from_client=*/true}, answered{/*from_client=*/false};
     bool about_order = false;
-    uint32_t stream = 0;  // of the call about it
+    uint32_t stream = 0;  // HTTP/2 stream of the call for the tracked order.
   };
   void learn(std::string_view bytes);
   bool concerns(const platform::PlayNetwork::Passage& passage) const;
-  // Notes a call about the order; true when these bytes are its answer, or the call itself.
+  // Tracks calls for the order. Returns true if `bytes` belong to such a request or to its
+  // response.
   bool follow(const platform::PlayNetwork::Passage& passage, Talk& talk, std::string_view bytes,
               const std::vector<Frame>& frames) const;
   bool spoil(const platform::PlayNetwork::Passage& passage, bool about_order,
              const std::vector<Frame>& frames, std::string& bytes, std::function<void()>& strike);
 
   const base::Clock& clock_;
-  std::mutex mutex_;  // guards what follows
+  std::mutex mutex_;  // Guards the members below.
   std::string email_, order_id_;
   Target target_;
   Way way_ = Way::kNot;
   std::function<void()> strike_;
   base::SteadyMs gone_until_ms_ = 0;
-  std::map<uint64_t, Talk> talks_;  // by connection
+  std::map<uint64_t, Talk> talks_;  // By connection id.
 };
 
 }  // namespace bookstore::faults

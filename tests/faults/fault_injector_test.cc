@@ -27,10 +27,10 @@ std::string frame(uint8_t type, uint32_t stream, const std::string& content, boo
   return bytes + content;
 }
 
-TEST(FaultFrames, ComeWholeHoweverTheyArrive) {
+TEST(FrameParser, ReassemblesFramesFromSingleBytes) {
   const std::string preface(24, 'p');
   const std::string sent = preface + frame(4, 0, "settings") + frame(0, 3, "data", true);
-  Frames frames(/*of_caller=*/true);
+  Frames frames(/*from_client=*/true);
   std::vector<Frame> all;
   for (const char byte : sent) {
     for (Frame& each : frames.add(std::string(1, byte))) all.push_back(std::move(each));
@@ -44,12 +44,12 @@ TEST(FaultFrames, ComeWholeHoweverTheyArrive) {
 
 class SpoilerTest : public ::testing::Test {
  protected:
-  // The claim: whose order it is.
+  // Sends the claim query, from which the injector takes the order id.
   SpoilerTest() {
     spoiler_.expect("ada@example.org");
     say("orchestrator", "postgres", 1, std::string("INSERT ") + kOrder + " ada@example.org");
   }
-  // What is left of it; "…|" when the connection breaks.
+  // Returns the forwarded bytes, followed by "|" if the connection is reset.
   std::string say(const std::string& from, const std::string& to, uint64_t connection,
                   std::string bytes, bool answer = false) {
     const bool goes_on = spoiler_.pass({connection, {from, to}, answer}, bytes);
@@ -60,7 +60,7 @@ class SpoilerTest : public ::testing::Test {
     return say("orchestrator", "fraud", 2, preface + frame(0, 1, text, true));
   }
   std::string answer(uint32_t stream = 1) {
-    return say("fraud", "orchestrator", 2, frame(0, stream, "reply", true), /*answer=*/true);
+    return say("fraud", "orchestrator", 2, frame(0, stream, "reply", true), /*is_response=*/true);
   }
 
   base::FakeClock clock_;
@@ -69,28 +69,28 @@ class SpoilerTest : public ::testing::Test {
   int strikes_ = 0;
 };
 
-TEST_F(SpoilerTest, OnlyTheTargetsAnswersAreErrors) {
+TEST_F(SpoilerTest, ErrorsAffectOnlyTargetResponses) {
   spoiler_.begin({"fraud", "orch"}, Spoiler::Way::kErrors);
   EXPECT_THAT(ask("score"), EndsWith("score"));
   EXPECT_THAT(answer(), HasSubstr("grpc-status"));
   spoiler_.begin({"fraud", "executor"}, Spoiler::Way::kErrors);
-  EXPECT_THAT(answer(), EndsWith("reply")) << "to another caller";
+  EXPECT_THAT(answer(), EndsWith("reply")) << "response to a different caller";
   spoiler_.end();
   EXPECT_THAT(answer(), EndsWith("reply"));
 }
 
-TEST_F(SpoilerTest, TheFirstAnswerAboutTheOrderIsCutInTheMiddle) {
+TEST_F(SpoilerTest, TruncatesFirstResponseForTrackedOrder) {
   spoiler_.begin({"fraud", ""}, Spoiler::Way::kCutAnswer);
-  ask("somebody else's");
+  ask("another order");
   EXPECT_THAT(answer(), EndsWith("reply"));
   ask(kOrder);
-  EXPECT_THAT(answer(/*stream=*/3), EndsWith("reply")) << "of another call";
+  EXPECT_THAT(answer(/*stream=*/3), EndsWith("reply")) << "response on a different stream";
   EXPECT_EQ(answer().size(), frame(0, 1, "reply").size() / 2 + 1);
   ask(kOrder);
-  EXPECT_THAT(answer(), EndsWith("reply")) << "once";
+  EXPECT_THAT(answer(), EndsWith("reply")) << "only the first response is truncated";
 }
 
-TEST_F(SpoilerTest, StrikesOnceBeforeOrAfterTheEffect) {
+TEST_F(SpoilerTest, TriggerFiresOnceOnRequestOrResponse) {
   const auto strike = [this] { ++strikes_; };
   spoiler_.begin({"fraud", ""}, Spoiler::Way::kStrikeAtRequest, strike);
   EXPECT_EQ(ask(kOrder), "|");
@@ -102,7 +102,7 @@ TEST_F(SpoilerTest, StrikesOnceBeforeOrAfterTheEffect) {
   EXPECT_EQ(strikes_, 2);
 }
 
-TEST_F(SpoilerTest, TheDatabaseIsGoneForAWhile) {
+TEST_F(SpoilerTest, DatabaseOutageEndsAfterDuration) {
   spoiler_.begin({"postgres", ""}, Spoiler::Way::kErrors);
   EXPECT_THAT(say("postgres", "", 1, "ready", true), StartsWith("E"));
   spoiler_.be_gone(500);

@@ -1,6 +1,6 @@
-// One order for each line of matrix.txt: what the shopper hears, what becomes of the order, whether
-// the books agree afterwards, and whether the log says what an operator would look for.
-// `./bookstore test --suite faults`.
+// Places one order for each line of matrix.txt with that fault injected. Checks the checkout
+// response, the order state during and after the fault, the audit, and the log event that an
+// operator would search for. Run with `./bookstore test --suite faults`.
 #include <unistd.h>
 
 #include <algorithm>
@@ -29,24 +29,24 @@ namespace {
 
 using postgres::Statement;
 
-constexpr base::DurationMs kRequestMs = 4'000;  // of a checkout
-constexpr int kMorePatient = 4;                 // times, than the house's policy
+constexpr base::DurationMs kRequestMs = 4'000;  // Checkout deadline.
+constexpr int kMorePatient = 4;  // Multiplies the built-in call deadlines.
 constexpr base::DurationMs kAnswerMs = kRequestMs + 2'000;
-constexpr base::DurationMs kSettledMs = 1'500;  // nobody relies on what he heard before that
-constexpr base::DurationMs kFateMs = 5'000;     // what becomes of the order meanwhile
-constexpr base::DurationMs kHealedMs = 30'000;  // and afterwards
-constexpr base::DurationMs kLogMs = 12'000;     // an accepted order's call may take 10 s
-constexpr base::DurationMs kReadyMs = 8'000;    // longer than an election may take
-constexpr base::DurationMs kRestartMs = 500;    // of the database
+constexpr base::DurationMs kSettledMs = 1'500;  // Lets cached state from before the fault expire.
+constexpr base::DurationMs kFateMs = 5'000;  // For the expected order state during the fault.
+constexpr base::DurationMs kHealedMs = 30'000;  // For the expected order state after the fault.
+constexpr base::DurationMs kLogMs = 12'000;  // A call for an accepted order may take 10 s.
+constexpr base::DurationMs kReadyMs = 8'000;  // Longer than an election.
+constexpr base::DurationMs kRestartMs = 500;  // Simulated database restart time.
 constexpr base::DurationMs kLookAgainMs = 25;
 
 constexpr Statement kNewest{
     "SELECT order_id, concat_ws(' ', state, nullif(reason, '')) AS fate FROM orders.orders "
     "WHERE customer_email = $1 ORDER BY order_id DESC LIMIT 1"};
-// The provider is itself again.
+// Clears the faults of the sandbox provider.
 constexpr Statement kProviderIsWell{"UPDATE sandbox.fault SET calls = 0"};
 
-// The card whose payments go wrong so (src/services/payment/README.md).
+// Returns the sandbox card that triggers `fault` (see src/services/payment/README.md).
 std::string card_of(const std::string& fault) {
   static const std::map<std::string, std::string> kCards = {
       {"down", "4000009906000008"},   {"slow", "4000009904000000"},
@@ -56,7 +56,8 @@ std::string card_of(const std::string& fault) {
   return kCards.at(fault);
 }
 
-// A busy machine must not turn a good answer into a late one.
+// Writes a failure policy with longer checkout call deadlines, so that a loaded machine does not
+// cause spurious timeouts. Returns the file's path.
 std::string patient_policy() {
   resilience::FailurePolicy policy = resilience::built_in_failure_policy();
   for (auto& [target, call] : policy.calls) {
@@ -73,7 +74,8 @@ std::vector<Cell> chosen_cells() {
   std::vector<Cell> cells = read_matrix(text).value();
   if (const char* seed = std::getenv("BOOKSTORE_SLICE"); seed != nullptr && *seed != '\0')
     cells = slice(cells, seed);
-  // Not one after the other at the same service: its log counts what comes again soon.
+  // Sorts by fault so that consecutive cases target different services. The log suppresses an event
+  // that repeats within a short time.
   std::stable_sort(cells.begin(), cells.end(), [](const Cell& a, const Cell& b) {
     const auto place = [](const Cell& cell) {
       return std::find(std::begin(kFaults), std::end(kFaults), cell.fault);
@@ -83,7 +85,7 @@ std::vector<Cell> chosen_cells() {
   return cells;
 }
 
-// Or it happens once, while the order is on its way.
+// Returns true if the fault persists, and false if it is triggered once by the order's own call.
 bool lasts(const std::string& fault) {
   return fault != "reset" && fault != "restarted" && fault != "dead";
 }
@@ -116,7 +118,7 @@ class FaultMatrix : public integration::RunningPlatform,
                   found_.answer.c_str(), found_.order.c_str(), found_.healed.c_str());
   }
 
-  // Who is called, and whose calls go wrong.
+  // Maps a component of the matrix to the called service and the callers whose traffic is affected.
   Spoiler::Target target_of(const std::string& who) {
     if (who == "vault") return {"payment", "orchestrator"};
     if (who == "payment") return {"payment", "executor"};
@@ -141,13 +143,13 @@ class FaultMatrix : public integration::RunningPlatform,
 
   void spoil(const std::string& fault) {
     const bool database = target_.service == "postgres";
-    // Whom others still reach is no dead process.
+    // "payment" fails only for the executor. The orchestrator still needs it, so it is not killed.
     const bool process = !database && GetParam().who != "payment";
     const auto strike = [this, database, for_good = fault == "dead"] {
       if (database) return cut_off_database(for_good ? kHealedMs : kRestartMs);
       kill(for_good);
     };
-    if (fault == "down" && process) return kill(/*for_good=*/true);
+    if (fault == "down" && process) return kill(/*permanently=*/true);
     if (fault == "slow") {
       for (const std::string& caller : callers()) {
         held_up_.push_back({target_.service, caller});
@@ -167,7 +169,7 @@ class FaultMatrix : public integration::RunningPlatform,
     if (fault == "down" || (fault == "errors" && database))
       platform().network().hang_up(target_.service);
   }
-  // By name, as the network wants them; "": everybody.
+  // Returns the callers' names as the fault proxy expects them. "" matches all callers.
   std::vector<std::string> callers() const {
     std::vector<std::string> names;
     for (int member = 1; target_.caller == "executor" && member <= platform::kExecutorsByDefault;
@@ -181,7 +183,7 @@ class FaultMatrix : public integration::RunningPlatform,
     spoiler().end();
     for (const auto& way : held_up_) platform().network().let_through(way);
     held_up_.clear();
-    // What was spoilt on a connection is not forgotten by its ends.
+    // Resets the connections, because corrupted bytes leave their peers in a bad protocol state.
     platform().network().hang_up(target_.service);
     platform().let_up(target_.service);
     if (GetParam().who == "provider") {
@@ -190,7 +192,7 @@ class FaultMatrix : public integration::RunningPlatform,
     target_ = {};
   }
 
-  // A stranger buys, and the executors are whole.
+  // Waits until another shopper's order completes and the executor cluster is healthy.
   void expect_whole() {
     for (const auto deadline = within(kHealedMs);;) {
       const auto answer =
@@ -205,11 +207,12 @@ class FaultMatrix : public integration::RunningPlatform,
     ASSERT_TRUE(whole.ok()) << whole;
   }
 
+  // Formats a checkout response in the notation of matrix.txt.
   static std::string heard(const absl::StatusOr<http::Response>& answer) {
     if (!answer.ok()) return std::string(answer.status().message());
     std::string text = chaos::describe_answer(*answer);
     const auto parsed = json::parse(answer->body);
-    if (!parsed.ok() || !parsed->is_object()) return text + " and no JSON";
+    if (!parsed.ok() || !parsed->is_object()) return text + " with a non-JSON body";
     const json::Object& body = parsed->get_object();
     if (const json::Value* services = body.if_contains("degraded"))
       for (const json::Value& service : services->as_array())
@@ -218,10 +221,10 @@ class FaultMatrix : public integration::RunningPlatform,
     if (retryable == nullptr) return text;
     const bool says_when = !answer->headers.get("Retry-After").empty();
     if (says_when != retryable->as_bool()) text += " with a wrong Retry-After";
-    return text + (retryable->as_bool() ? " again" : "");
+    return text + (retryable->as_bool() ? " retryable" : "");
   }
 
-  // Of the shopper's newest order; "none": there is none.
+  // Returns a column of the shopper's newest order, or "none" if there is no order.
   std::string newest(const char* column) {
     const auto rows = platform().pool().query(kNewest, {buyer_.email}, within(kFateMs));
     if (!rows.ok()) return std::string(rows.status().message());
@@ -234,7 +237,7 @@ class FaultMatrix : public integration::RunningPlatform,
     while (fate() != expected && !deadline.passed(platform().clock())) pause(kLookAgainMs);
   }
 
-  // As an operator would whom the log has told of the order.
+  // Aborts the order through the admin API if it needs attention, as an operator would.
   void give_up_if_parked() {
     if (!fate().starts_with("needs_attention")) return;
     const platform::Endpoints& endpoints = platform().endpoints();
@@ -242,12 +245,12 @@ class FaultMatrix : public integration::RunningPlatform,
         {{"127.0.0.1", endpoints.http_port}, endpoints.admin_token_file}, platform().clock());
     ASSERT_TRUE(admin.ok()) << admin.status();
     const auto aborted =
-        admin->post("/orders/" + order_id() + "/abort", {{"reason", "the suite faults"}}, "");
+        admin->post("/orders/" + order_id() + "/abort", {{"reason", "faults test suite"}}, "");
     ASSERT_TRUE(aborted.ok()) << aborted.status();
     EXPECT_TRUE(aborted->ok()) << json::write(aborted->body);
   }
 
-  // Whoever asks /readyz hears, a little later, whether orders get through.
+  // Expects /readyz to report, within kReadyMs, whether checkouts succeed.
   void expect_ready(bool yes) {
     http::Client client("127.0.0.1", platform().endpoints().http_port, platform().clock());
     const auto ready = [&] { return client.request("GET", "/readyz", {}, "", within(kAnswerMs)); };
@@ -260,7 +263,8 @@ class FaultMatrix : public integration::RunningPlatform,
     EXPECT_EQ(answer->status, yes ? 200 : 503) << answer->body;
   }
 
-  // Of this order, or of none: the last of what came again and again is written later.
+  // Returns true if the log line has the wanted event and fields, and has either this order's id or
+  // none. Lines of other orders do not count, because suppressed repeats are logged late.
   static bool says(const std::string& line, const std::string& wanted, const std::string& order) {
     const std::vector<std::string> words = absl::StrSplit(wanted, ' ');
     const auto has = [&](const std::string& word) {
@@ -269,7 +273,8 @@ class FaultMatrix : public integration::RunningPlatform,
     return has("event=" + words[0]) && std::all_of(words.begin() + 1, words.end(), has) &&
            (line.find(" order_id=") == line.npos || has("order_id=" + order));
   }
-  // Empty: somebody has said it since. Else the warnings that came instead.
+  // Waits for the wanted event in the output after offset `since`. Returns "" if it appears, and
+  // otherwise a message that lists the warnings logged instead.
   std::string missing_in_log(const std::string& wanted, size_t since) {
     if (wanted == "-") return "";
     const std::string order = order_id();
@@ -281,7 +286,7 @@ class FaultMatrix : public integration::RunningPlatform,
         if (says(line, wanted, order)) return "";
         if (line.find(" level=info ") == line.npos) absl::StrAppend(&warnings, line, "\n");
       }
-      if (deadline.passed(platform().clock())) return "nobody said it, only:\n" + warnings;
+      if (deadline.passed(platform().clock())) return "event not logged; warnings:\n" + warnings;
       pause(4 * kLookAgainMs);
     }
   }
@@ -303,7 +308,7 @@ class FaultMatrix : public integration::RunningPlatform,
   std::vector<platform::PlayNetwork::Way> held_up_;
 };
 
-TEST_P(FaultMatrix, ShopperOrderAndOperatorFareAsTheTableSays) {
+TEST_P(FaultMatrix, ResponseOrderStateAndLogMatchMatrix) {
   const Cell& cell = GetParam();
   ASSERT_NO_FATAL_FAILURE(expect_whole());
   const size_t printed = platform().everything_printed().size();
@@ -321,13 +326,13 @@ TEST_P(FaultMatrix, ShopperOrderAndOperatorFareAsTheTableSays) {
   const std::string key = new_key();
   const base::SteadyMs begun_ms = platform().clock().steady_ms();
   const auto answer = shop().checkout(form, key);
-  EXPECT_LT(platform().clock().steady_ms() - begun_ms, kAnswerMs) << "nobody waits for so long";
+  EXPECT_LT(platform().clock().steady_ms() - begun_ms, kAnswerMs) << "the response took too long";
   found_.answer = heard(answer);
   EXPECT_EQ(found_.answer, cell.answer);
   wait_for_fate(cell.order, kFateMs);
   EXPECT_EQ(missing_in_log(cell.log, printed), "") << cell.log;
   found_.order = fate();
-  EXPECT_EQ(found_.order, cell.order) << "while it lasts";
+  EXPECT_EQ(found_.order, cell.order) << "during the fault";
   if (lasts(cell.fault)) expect_ready(answer.ok() && answer->status == 202);
 
   mend();
@@ -335,11 +340,11 @@ TEST_P(FaultMatrix, ShopperOrderAndOperatorFareAsTheTableSays) {
   const auto bought = client.buy(form, key, within(kHealedMs));
   ASSERT_TRUE(bought.ok()) << bought.status();
   EXPECT_EQ(bought->answer.status, 202) << bought->answer.body;
-  EXPECT_EQ(bought->dishonest, 0) << "refusals that do not say when to come back";
+  EXPECT_EQ(bought->dishonest, 0) << "retryable errors without retry hints";
   ASSERT_NO_FATAL_FAILURE(give_up_if_parked());
   wait_for_fate(cell.healed, kHealedMs);
   found_.healed = fate();
-  EXPECT_EQ(found_.healed, cell.healed) << "afterwards";
+  EXPECT_EQ(found_.healed, cell.healed) << "after the fault";
   expect_books_agree({integration::text_of(bought->answer, "/id")});
 }
 

@@ -13,7 +13,8 @@ uint32_t number(std::string_view bytes) {
   return value;
 }
 
-// A header that no table remembers (RFC 7541, 6.2.2). Names and values below 127 bytes.
+// Encodes an HPACK literal header field without indexing (RFC 7541, 6.2.2). The name and the value
+// must each be shorter than 127 bytes.
 std::string header(std::string_view name, std::string_view value) {
   std::string text(1, '\0');
   for (const std::string_view part : {name, value}) {
@@ -47,9 +48,9 @@ std::vector<Frame> Frames::add(std::string_view bytes) {
 }
 
 std::string internal_error(uint32_t stream) {
-  const std::string headers = '\x88' +  // ":status: 200", of the table that everybody has
+  const std::string headers = '\x88' +  // ":status: 200" in the HPACK static table.
                               header("content-type", "application/grpc") +
-                              header("grpc-status", "13") + header("grpc-message", "out of order");
+                              header("grpc-status", "13") + header("grpc-message", "injected error");
   std::string frame = {0, 0, static_cast<char>(headers.size()), Frame::kHeaders,
                        kEndStream | kEndHeaders};
   for (const int shift : {24, 16, 8, 0}) frame += static_cast<char>(stream >> shift);

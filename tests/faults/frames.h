@@ -7,33 +7,36 @@
 
 namespace bookstore::faults {
 
-// A frame of HTTP/2 (RFC 9113), which gRPC speaks, with its header.
+// An HTTP/2 frame (RFC 9113), including its header. The fault injector parses frames to find and
+// replace individual gRPC responses.
 struct Frame {
-  enum Type : uint8_t { kData = 0, kHeaders = 1, kPreface = 255 };  // the last is ours
+  // kPreface is a pseudo-type for the client connection preface.
+  enum Type : uint8_t { kData = 0, kHeaders = 1, kPreface = 255 };
 
   uint8_t type = 0;
   bool ends_stream = false;
   uint32_t stream = 0;
   std::string bytes;
 
+  // Returns true for frames that carry a request or response, false for control frames.
   bool of_call() const { return type == kData || type == kHeaders; }
 };
 
-// One direction of a connection, taken apart as it comes.
+// Splits one direction of an HTTP/2 connection into frames. Not thread-safe.
 class Frames {
  public:
-  // Who calls begins with a preface, who is called does not.
+  // `from_client` is true for the client-to-server direction, which starts with the preface.
   explicit Frames(bool of_caller) : preface_(of_caller) {}
 
-  // Those that are complete now; the rest waits for its end.
+  // Appends `bytes` and returns the frames that are now complete. Buffers the remainder.
   std::vector<Frame> add(std::string_view bytes);
 
  private:
-  bool preface_;  // is still to come
+  bool preface_;  // True until the preface has been read.
   std::string rest_;
 };
 
-// What a server says whose method fails with INTERNAL: the whole answer to that stream.
+// Returns a trailers-only gRPC response with status INTERNAL for `stream`.
 std::string internal_error(uint32_t stream);
 
 }  // namespace bookstore::faults

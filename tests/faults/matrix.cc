@@ -31,14 +31,15 @@ bool is_fault(std::string_view name) {
 
 std::string words_of(const std::string& who) {
   static const std::map<std::string, std::string> kWords = {
-      {"vault", "payment, before the 202"}, {"payment", "payment, after it"},
-      {"provider", "the payment provider"}, {"leader", "the executor that leads"},
-      {"follower", "one that follows"},     {"postgresql", "PostgreSQL"}};
+      {"vault", "payment, before the 202"}, {"payment", "payment, after the 202"},
+      {"provider", "payment provider"}, {"leader", "executor leader"},
+      {"follower", "executor follower"},     {"postgresql", "PostgreSQL"}};
   const auto words = kWords.find(who);
   return words == kWords.end() ? who : words->second;
 }
 
-// "503 payment_unavailable again", "202 without fraud".
+// Formats a response such as "503 payment_unavailable retryable" or "202 without fraud" as
+// Markdown.
 std::string hears(const Cell& cell) {
   const std::vector<std::string> parts = absl::StrSplit(cell.answer, ' ');
   if (parts.size() < 2) return parts[0];
@@ -55,7 +56,7 @@ std::string row_of(const Cell& cell, const std::vector<std::string>& faults, boo
   return absl::StrCat("| ", first ? words_of(cell.who) : "", " | ",
                       faults.size() == std::size(kFaults) ? "any" : absl::StrJoin(faults, ", "),
                       " | ", hears(cell), " | ", fate(cell), " | ",
-                      cell.log == "-" ? "nothing: it mends itself" : "`" + cell.log + "`", " |\n");
+                      cell.log == "-" ? "none; recovers automatically" : "`" + cell.log + "`", " |\n");
 }
 
 }  // namespace
@@ -73,7 +74,7 @@ absl::StatusOr<std::vector<Cell>> read_matrix(std::string_view text) {
     if (line.empty() || line.front() == '#') continue;
     const std::vector<std::string> columns = columns_of(line);
     if (columns.size() != kColumns || !is_fault(columns[1]))
-      return absl::InvalidArgumentError(absl::StrCat("line ", number, " is no cell: ", line));
+      return absl::InvalidArgumentError(absl::StrCat("line ", number, " needs six columns and a known fault: ", line));
     cells.push_back({columns[0], columns[1], columns[2], columns[3], columns[4], columns[5]});
   }
   return cells;
@@ -89,7 +90,7 @@ std::vector<Cell> slice(const std::vector<Cell>& cells, std::string_view seed) {
 }
 
 std::string render_matrix(const std::vector<Cell>& cells) {
-  std::string text = "| Of | fault | a shopper hears | the order is | the log says |\n";
+  std::string text = "| Component | Fault | Checkout response | Order state | Log event |\n";
   absl::StrAppend(&text, "|---|---|---|---|---|\n");
   std::vector<bool> told(cells.size());
   std::string last;

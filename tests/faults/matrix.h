@@ -7,23 +7,24 @@
 
 #include "absl/status/statusor.h"
 
-// tests/faults/matrix.txt: what becomes of one order, and what is said of it, for each way in which
-// each thing that it needs can fail.
+// Parses and renders tests/faults/matrix.txt, which gives the expected checkout response, order
+// state and log event for each dependency and each kind of fault.
 namespace bookstore::faults {
 
+// One line of the matrix.
 struct Cell {
-  std::string who;     // "verification", "leader", …
-  std::string fault;   // one of kFaults
-  std::string answer;  // to the checkout: "202", "503 verification_unavailable again"
-  std::string order;   // while the fault lasts: "rejected unavailable"; "none": there is no order
-  std::string healed;  // afterwards, once the shopper has done as he was told
-  std::string log;     // the event to look for, and fields that it has: "call_failed peer=fraud"
+  std::string who;  // For example "verification" or "leader".
+  std::string fault;  // One of kFaults.
+  std::string answer;  // For example "202" or "503 verification_unavailable retryable".
+  std::string order;  // State during the fault, e.g. "rejected unavailable", or "none".
+  std::string healed;  // State after the fault has ended and the client has retried.
+  std::string log;  // Expected event and fields, e.g. "call_failed peer=fraud", or "-".
 
-  // "verification_down", as GoogleTest wants it.
+  // Returns a valid GoogleTest parameter name, e.g. "verification_down".
   std::string name() const;
 };
 
-// For GoogleTest.
+// Prints the cell in GoogleTest messages.
 inline void PrintTo(const Cell& cell, std::ostream* to) {
   *to << cell.name();
 }
@@ -31,13 +32,15 @@ inline void PrintTo(const Cell& cell, std::ostream* to) {
 inline constexpr std::string_view kFaults[] = {"down",  "slow",      "errors", "garbage",
                                                "reset", "restarted", "dead"};
 
-// One line each, its columns two spaces or more apart; '#' begins a comment.
+// Parses one cell per line. Columns are separated by at least two spaces, and lines that start with
+// '#' are comments. Returns InvalidArgument for the first malformed line.
 absl::StatusOr<std::vector<Cell>> read_matrix(std::string_view text);
 
-// One of each that can fail, chosen by the seed.
+// Returns one cell per component, chosen by `seed`.
 std::vector<Cell> slice(const std::vector<Cell>& cells, std::string_view seed);
 
-// For docs/failure-model.md: a row for each that can fail and each thing that then happens.
+// Returns the Markdown table for docs/failure-model.md. Faults of a component that have the same
+// result share a row.
 std::string render_matrix(const std::vector<Cell>& cells);
 
 }  // namespace bookstore::faults

@@ -23,7 +23,7 @@ std::vector<Cell> matrix() {
   return cells.value_or(std::vector<Cell>());
 }
 
-TEST(FaultTable, EachFaultOfEachThatCanFailIsThereOnce) {
+TEST(MatrixFile, ListsEveryFaultOfEveryComponentOnce) {
   std::set<std::string> who, names;
   for (const Cell& cell : matrix()) {
     who.insert(cell.who);
@@ -33,16 +33,16 @@ TEST(FaultTable, EachFaultOfEachThatCanFailIsThereOnce) {
   EXPECT_EQ(who.size(), 10u);
 }
 
-TEST(FaultTable, ALineThatLacksAColumnIsNamed) {
+TEST(MatrixFile, RejectsMissingColumnAndUnknownFault) {
   EXPECT_FALSE(read_matrix("fraud  down  202  completed  completed").ok());
-  EXPECT_FALSE(read_matrix("fraud  gone  202  completed  completed  call_failed").ok());
+  EXPECT_FALSE(read_matrix("fraud  typo  202  completed  completed  call_failed").ok());
   const auto cells =
       read_matrix("# a comment\n\nfraud   down  202  completed  none  call_failed peer=x");
   ASSERT_TRUE(cells.ok()) << cells.status();
   EXPECT_EQ(cells->at(0).log, "call_failed peer=x");
 }
 
-TEST(FaultTable, ASliceHasOneOfEach) {
+TEST(MatrixFile, SliceHasOneCellPerComponent) {
   const std::vector<Cell> cells = matrix();
   std::set<std::string> who, names;
   for (const char* seed : {"a", "b", "c", "d"}) {
@@ -50,10 +50,10 @@ TEST(FaultTable, ASliceHasOneOfEach) {
   }
   for (const Cell& cell : slice(cells, "a")) who.insert(cell.who);
   EXPECT_EQ(who.size(), slice(cells, "a").size());
-  EXPECT_GT(names.size(), who.size()) << "another commit, another slice";
+  EXPECT_GT(names.size(), who.size()) << "different seeds must select different cells";
 }
 
-TEST(FaultTable, WhatTheLogSaysIsExplained) {
+TEST(MatrixFile, EveryLogEventIsDocumented) {
   const std::string page = read("docs/failure-model.md");
   const std::string events = page.substr(page.find("| Event | What it means"));
   for (const Cell& cell : matrix()) {
@@ -64,12 +64,12 @@ TEST(FaultTable, WhatTheLogSaysIsExplained) {
   }
 }
 
-// BOOKSTORE_REWRITE_DOCS=1 writes today's table into the page; read the difference.
-TEST(FaultTable, ThePageShowsIt) {
+// With BOOKSTORE_REWRITE_DOCS=1, this test rewrites the table in the page. Review the diff.
+TEST(MatrixFile, DocumentedTableIsCurrent) {
   const std::string file = "docs/failure-model.md";
   const std::string page = read(file), begin = "<!-- faults -->\n", end = "<!-- /faults -->";
   const size_t from = page.find(begin), to = page.find(end);
-  ASSERT_TRUE(from != page.npos && to != page.npos) << file << " has lost its marks";
+  ASSERT_TRUE(from != page.npos && to != page.npos) << file << " lacks the <!-- faults --> markers";
   const std::string now =
       page.substr(0, from + begin.size()) + render_matrix(matrix()) + page.substr(to);
   if (std::getenv("BOOKSTORE_REWRITE_DOCS") != nullptr && now != page) {

@@ -1,5 +1,6 @@
-// Address rules on any text: eight lines are the eight fields. Whatever they say: at most one error
-// a field, and a good postal code is one of its country.
+// Fuzzes the customer and address checks. The first eight lines of the input are the eight fields.
+// Each field must have at most one error, and a postal code must be accepted exactly if it matches
+// its country's pattern.
 #include <array>
 #include <cstdint>
 #include <set>
@@ -50,7 +51,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   if (rule != nullptr && !zeros && !rule->postal_pattern.empty() && address.region.empty()) {
     FUZZ_EXPECT(is_postal_code_of(*rule, code.text()) != pointers.contains("/postal_code"));
   }
-  // No pattern of ours may run away, whatever the value.
+  // Pattern matching must terminate on any value.
   for (const Region& region : regions().first(20)) {
     begins_with_postal_pattern(region.postal_prefixes, address.postal_code);
   }

@@ -1,5 +1,5 @@
-// Card rules on any bytes: never an error that carries the value, never a valid number that fails
-// the check digit, and the same verdict twice.
+// Fuzzes check_card(). The result must be deterministic, errors must not contain the card number,
+// and an accepted number must have a valid length and check digit.
 #include <cstdint>
 #include <cstring>
 #include <string>
@@ -14,7 +14,8 @@ namespace {
 using bookstore::transaction_verification::Card;
 using bookstore::transaction_verification::CardVerdict;
 
-// The first bytes are the numbers, then the card number up to a zero, then the name.
+// The first 12 bytes of the input supply these fields. The card number follows up to a NUL byte,
+// and the rest is the holder name.
 struct Input {
   uint32_t month = 0;
   uint32_t year = 0;
@@ -52,7 +53,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   bool number_failed = false;
   for (size_t i = 0; i < verdict.errors.size(); ++i) {
     FUZZ_EXPECT(verdict.errors[i] == again.errors[i]);
-    // Words of ours may be what somebody typed; a number never is.
+    // Arbitrary input can match a word of an error message, so only digit strings are checked.
     FUZZ_EXPECT(!number_like || verdict.errors[i].detail.find(number) == std::string_view::npos);
     number_failed |= verdict.errors[i].pointer == "/card/number";
   }

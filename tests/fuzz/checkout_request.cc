@@ -1,5 +1,5 @@
-// A body is a checkout within the limits of the API, or every wrong field is named without its
-// value.
+// Fuzzes the checkout request parser. A body must either parse into a request within the API's
+// limits, or be rejected with well-formed field errors.
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -33,7 +33,7 @@ void judge(const CheckoutRequest& request) {
   FUZZ_EXPECT(request.billing_address.country.size() == 2);
   FUZZ_EXPECT(request.canonical_body.find("\"cvc\":") == std::string::npos);
   FUZZ_EXPECT(request.card.expiry_year >= 2000 && request.card.expiry_year <= 2099);
-  // Cleaning what is clean changes nothing, and no card number is kept where it would be read.
+  // The text fields are already normalised, and none of them contains a card number.
   for (const std::string& text : {request.customer.name, request.billing_address.line1,
                                   request.billing_address.line2, request.billing_address.city}) {
     FUZZ_EXPECT(base::clean_text(text) == text && !holds_card_number(text));

@@ -1,4 +1,5 @@
-// X-Forwarded-For of any bytes behind a trusted proxy: the client is the peer or an address.
+// Fuzzes X-Forwarded-For parsing. Behind a trusted proxy the client must be a valid IP address.
+// From an untrusted peer the header must be ignored.
 #include <cstdint>
 #include <string>
 

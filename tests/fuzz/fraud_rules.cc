@@ -1,4 +1,4 @@
-// A rules file of any bytes: refused with a sentence, or a rule set whose every rule is sane.
+// Fuzzes the fraud rules parser. An input must be rejected with a message or yield valid rules.
 #include <cstdint>
 #include <string_view>
 

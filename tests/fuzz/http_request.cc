@@ -1,4 +1,5 @@
-// One request from bytes: the result does not depend on how they are cut, and keeps the limits.
+// Fuzzes the HTTP request reader. The result must not depend on how the bytes are split into reads,
+// and must respect the limits.
 #include <algorithm>
 #include <cstdint>
 #include <string>
@@ -36,7 +37,7 @@ Result read(std::string_view bytes, size_t first, size_t step) {
       result.request = reader.release();
       return result;
     }
-    // What it does not take is bounded: the rest of a header block, or of a line between chunks.
+    // Unconsumed input is bounded: it is at most a partial header block or chunk framing line.
     FUZZ_EXPECT(arrived - result.taken <= 1'024);
     if (arrived == bytes.size()) return result;
     arrived = std::min(arrived + step, bytes.size());

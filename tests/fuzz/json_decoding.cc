@@ -1,4 +1,5 @@
-// What the strict parser accepts can be written and read again, and is within the limits.
+// Fuzzes the strict JSON parser. An accepted document must be within the limits and must survive a
+// round trip.
 #include <algorithm>
 #include <cstdint>
 #include <string_view>
@@ -27,13 +28,13 @@ void decode(std::string_view text) {
   const Limits limits;
   const auto parsed = parse(text, limits);
   if (!parsed.ok()) {
-    // The message names a rule and a place, never the text.
+    // The message gives the violated rule and a position, and never quotes the input.
     FUZZ_EXPECT(parsed.status().message().size() < 120);
     return;
   }
   FUZZ_EXPECT(text.size() <= limits.bytes_max);
   FUZZ_EXPECT(depth_of(*parsed) <= limits.depth_max);
-  // Escapes make a text longer, so what was written may be beyond the limit that it came within.
+  // Escaping can make the output longer than the input, so it is parsed with a higher size limit.
   const Limits roomy{.bytes_max = 8 * limits.bytes_max, .depth_max = limits.depth_max};
   const auto again = parse(write(*parsed), roomy);
   FUZZ_EXPECT(again.ok());

@@ -1,5 +1,5 @@
-// A log directory whose newest segment holds any bytes: recovery reads it or refuses, alone and as
-// a member of a group, and what it has read once it reads again.
+// Fuzzes log recovery, through Wal and through RaftStorage, with a segment of arbitrary bytes.
+// Recovery may fail, but if it succeeds, a second recovery must give the same result.
 #include <cstdint>
 #include <string>
 #include <string_view>

@@ -23,7 +23,7 @@ void set(Message& message, const FieldDescriptor* field, Choices& choices, int d
       FILL(Int64, static_cast<int64_t>(choices.number()));
       break;
     case FieldDescriptor::CPPTYPE_UINT32:
-      // Small ones are what months, years and counts are made of.
+      // Favours small values, which are typical of months, years and counts.
       FILL(UInt32, static_cast<uint32_t>(choices.number(choices.below(2) == 0 ? 2 : 4)));
       break;
     case FieldDescriptor::CPPTYPE_UINT64:
@@ -64,7 +64,7 @@ void fill(Message& message, Choices& choices, int depth) {
     const uint64_t times = choices.below(field->is_repeated() ? kRepeatedMax : 4);
     if (field->is_repeated()) {
       for (uint64_t n = 0; n < times; ++n) set(message, field, choices, depth);
-    } else if (times > 0) {  // one in four is missing
+    } else if (times > 0) {  // Leaves one field in four unset.
       set(message, field, choices, depth);
     }
   }

@@ -9,7 +9,8 @@
 
 namespace bookstore::fuzz {
 
-// The fuzzer's bytes as choices, taken from the front; when they are used up every choice is zero.
+// Consumes fuzzer input from the front as a sequence of values. Once the input is exhausted,
+// numbers are zero and texts are empty. Does not own the bytes.
 class Choices {
  public:
   explicit Choices(std::string_view bytes) : bytes_(bytes) {}
@@ -24,7 +25,8 @@ class Choices {
     return value;
   }
   uint64_t below(uint64_t bound) { return number(1) % bound; }
-  // Up to 255 characters of ASCII: other bytes never get through protobuf to a handler.
+  // Returns up to 255 ASCII characters. Protobuf would reject invalid UTF-8 before it reached a
+  // handler.
   std::string text() {
     const size_t size = std::min<size_t>(number(1), bytes_.size());
     std::string value(bytes_.substr(0, size));
@@ -37,7 +39,8 @@ class Choices {
   std::string_view bytes_;
 };
 
-// Fills any message field by field, so that no byte is lost to a wire format that would not parse.
+// Fills a protobuf message field by field using reflection, so that no fuzzer input is wasted on an
+// invalid wire format.
 void fill(google::protobuf::Message& message, Choices& choices, int depth = 0);
 
 }  // namespace bookstore::fuzz

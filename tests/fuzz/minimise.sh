@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# minimise.sh TARGET…: renews tests/fuzz/corpus/TARGET from what `./bookstore test --suite fuzz`
-# learned: the fewest inputs that reach all that was reached, those of up to 4 KiB.
+# Usage: minimise.sh TARGET...
+# Regenerates tests/fuzz/corpus/TARGET from the inputs found by `./bookstore test --suite fuzz`.
+# Keeps a minimal set of inputs, each up to 4 KiB, with the same coverage.
 set -euo pipefail
 cd -- "$(dirname -- "${BASH_SOURCE[0]}")/../.."
 
@@ -8,7 +9,7 @@ for target in "$@"; do
   merged=$(mktemp -d)
   build/fuzz/targets/"$target" -set_cover_merge=1 -use_counters=0 -max_len=4096 "$merged" tests/fuzz/corpus/"$target" build/fuzz/corpus/"$target" 2>/dev/null
   before=$(find tests/fuzz/corpus/"$target" -type f | wc -l)
-  # Named files are written by hand and stay.
+  # Keep the hand-written inputs, which have descriptive names instead of hashes.
   find tests/fuzz/corpus/"$target" -type f -regex '.*/[0-9a-f]*' -delete
   named=$(find tests/fuzz/corpus/"$target" -type f -exec sha1sum {} + | cut -c1-12)
   while read -r sum input; do

@@ -1,5 +1,5 @@
-// The JSON files of a model folder, from strangers: each is refused in one sentence or means
-// something that can be used.
+// Fuzzes the parsers for the untrusted JSON files of a model folder. An input must be rejected with
+// InvalidArgument or yield a usable configuration.
 #include "embedding/loading/model_config.h"
 
 #include <cstdint>

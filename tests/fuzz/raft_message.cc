@@ -1,5 +1,5 @@
-// Bytes from another member: a message or none, and one that is read comes back as it was. Then the
-// core gets it: whatever a peer can say, it answers or refuses, and does not stop.
+// Fuzzes the decoders of Raft messages, snapshots and snapshot chunks. Decoding and validation must
+// not crash, and a decoded message must survive a round trip.
 #include <cstdint>
 #include <string_view>
 

@@ -17,7 +17,8 @@ int main(int argc, char** argv) {
   for (const auto& entry : std::filesystem::directory_iterator(argv[1])) {
     std::ifstream file(entry.path(), std::ios::binary);
     const std::string input{std::istreambuf_iterator<char>(file), {}};
-    std::fprintf(stderr, "%s\n", entry.path().filename().c_str());  // the last one named crashed
+    // After a crash, the last name printed identifies the input.
+    std::fprintf(stderr, "%s\n", entry.path().filename().c_str());
     LLVMFuzzerTestOneInput(reinterpret_cast<const uint8_t*>(input.data()), input.size());
     ++replayed;
   }

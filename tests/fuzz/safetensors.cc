@@ -1,4 +1,5 @@
-// Whatever a file holds: it is refused, or its tensors are exactly the buffer, each once.
+// Fuzzes the safetensors parser. A file must be rejected, or its tensors must cover the data buffer
+// exactly.
 #include "embedding/loading/safetensors.h"
 
 #include <algorithm>
@@ -22,7 +23,7 @@ void check(const SafeTensors& tensors, std::string_view file) {
   for (const auto& [name, tensor] : tensors.tensors()) {
     FUZZ_EXPECT(tensor.bytes.data() >= file.data());
     FUZZ_EXPECT(tensor.bytes.data() + tensor.bytes.size() <= file.data() + file.size());
-    // The shape is compared without multiplying, which might overflow.
+    // Compares the shape by division, because multiplication could overflow.
     uint64_t left = tensor.bytes.size();
     const bool empty =
         std::find(tensor.shape.begin(), tensor.shape.end(), 0u) != tensor.shape.end();
@@ -58,8 +59,8 @@ void read(const std::string& file) {
 }  // namespace
 }  // namespace bookstore::embedding
 
-// The first byte says whether the rest is a file, or a header whose length and buffer are added:
-// the fuzzer finds the numbers in a header more easily than a length that fits.
+// If the first byte is 'f', the rest is a whole file. Otherwise the rest is a header, and the
+// length prefix and data buffer are added here, because the fuzzer rarely finds a matching length.
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   if (size == 0) return 0;
   const std::string_view rest(reinterpret_cast<const char*>(data) + 1, size - 1);

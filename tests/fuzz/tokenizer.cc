@@ -1,5 +1,6 @@
-// Any bytes become ids of the vocabulary between one [CLS] and one [SEP], never too many; what
-// people write never gives a special token.
+// Fuzzes the tokenizer. Any input must encode to valid ids between [CLS] and [SEP], within the
+// length limit. With SpecialTokens::kAsText, the input must not produce special tokens other than
+// [UNK].
 #include "embedding/tokenizer/tokenizer.h"
 
 #include <algorithm>
@@ -14,14 +15,15 @@ namespace {
 
 enum Id : TokenId { kPad, kUnk, kCls, kSep, kMask };
 
-// Every letter alone and as a continuation, and some pieces that compete.
+// Returns a vocabulary with each letter as a word and as a continuation, and some overlapping
+// pieces.
 Vocabulary letters() {
   std::string text =
       "[PAD]\n[UNK]\n[CLS]\n[SEP]\n[MASK]\nbook\n##shop\n##s\nthe\n##es\n[\n]\nsep\n中\né\n##"
       "é\nσ\n";
   for (char c = 'a'; c <= 'z'; ++c) text += std::string(1, c) + "\n##" + c + "\n";
   for (char c = 'A'; c <= 'Z'; ++c) text += std::string(1, c) + "\n";
-  // "##s" is there twice, which a vocabulary may not have.
+  // Removes the second "##s", because a vocabulary must not contain duplicates.
   text.erase(text.find("##s\n", text.find("##s\n") + 1), 4);
   return *Vocabulary::parse(text);
 }
@@ -41,17 +43,17 @@ void check(const Tokenizer& tokenizer, std::string_view text, size_t length_max)
   }
   if (text.find('[') == text.npos) FUZZ_EXPECT(as_ids == as_text);
 
-  // Bytes that are no UTF-8 are as if they were not there.
+  // Invalid UTF-8 bytes are ignored.
   std::string clean;
   for (const char32_t c : base::utf8::decode(text)) base::utf8::append(c, clean);
   FUZZ_EXPECT(tokenizer.encode(clean, length_max, SpecialTokens::kAsText) == as_text);
-  // A shorter limit gives a beginning.
+  // A lower limit yields a prefix of the same ids.
   const auto shorter = tokenizer.encode(text, 2 + length_max / 3, SpecialTokens::kAsText);
   FUZZ_EXPECT(shorter.size() > as_text.size() ||
               std::equal(shorter.begin(), shorter.end() - 1, as_text.begin()));
 }
 
-// A vocabulary from a stranger is refused or usable.
+// An untrusted vocabulary must be rejected or usable.
 void check_vocabulary(std::string_view lines) {
   auto vocabulary = Vocabulary::parse("[PAD]\n[UNK]\n[CLS]\n[SEP]\n[MASK]\n" + std::string(lines));
   if (!vocabulary.ok()) return;

@@ -1,5 +1,6 @@
-// Calls of transaction_verification over a real socket, their messages made of the input field by
-// field: whatever arrives is answered, with the errors of the fields it has and never their values.
+// Fuzzes the transaction verification service over a real socket, with requests built field by
+// field from the input. Every call must get a response, and field errors must not contain the card
+// number.
 #include <cstdint>
 
 #include "base/clock.h"
@@ -17,7 +18,7 @@ namespace {
 
 namespace verification = contracts::verification;
 
-// One for all inputs; the ledger and the service are bounded, as they are in production.
+// Shared by all inputs. The order registry and the service are bounded, as in production.
 struct Platform {
   Platform() {
     service.register_on(server);
@@ -58,7 +59,8 @@ void call(Platform& platform, Choices choices) {
                                  .order = {order_id, {1, 0}, recorder}};
   const auto about_order = [&](auto& request) {
     fill(request, choices);
-    if (choices.below(8) == 0) return;  // one in eight names another order than its metadata
+    // One request in eight has an order key that differs from its metadata.
+    if (choices.below(8) == 0) return;
     request.mutable_order()->set_order_id(order_id);
     request.mutable_order()->set_attempt(1);
     request.mutable_order()->set_restart(0);

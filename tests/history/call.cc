@@ -29,7 +29,7 @@ const json::Value& field(const json::Object& object, std::string_view name) {
 absl::StatusOr<int64_t> whole_number(const json::Object& object, std::string_view name) {
   const json::Value& value = field(object, name);
   if (value.is_int64() && value.get_int64() >= 0) return value.get_int64();
-  return wrong(name, "is no whole number from 0 on");
+  return wrong(name, "must be a non-negative integer");
 }
 
 absl::StatusOr<Op> read_op(const json::Object& object) {
@@ -37,22 +37,22 @@ absl::StatusOr<Op> read_op(const json::Object& object) {
   for (const Op op : kOps) {
     if (value.is_string() && std::string_view(value.get_string()) == to_text(op)) return op;
   }
-  return wrong("op", "is none of submit, read, cancel");
+  return wrong("op", "must be one of submit, read, cancel");
 }
 
-// What the executor's API can say of an order.
+// Accepts only the states that the executor's API can return.
 absl::Status read_state(const json::Object& object, Call& call) {
   const json::Value& value = field(object, "state");
   const std::string_view text = value.is_string() ? std::string_view(value.get_string()) : "";
   if (text == kUnknown) {
     if (call.op == Op::kRead) return absl::OkStatus();
-    return wrong("state", "is unknown after a call that was done");
+    return wrong("state", "cannot be unknown after a successful submit or cancel");
   }
   call.state = orders::state_from_text(text);
   if (call.state && (*call.state == State::kAccepted || legal_path(State::kAccepted, *call.state)))
     return absl::OkStatus();
   return wrong("state",
-               "is none of unknown, accepted, executing, completed, failed, needs_attention, "
+               "must be one of unknown, accepted, executing, completed, failed, needs_attention, "
                "canceled");
 }
 
@@ -60,18 +60,18 @@ absl::Status read_answer(const json::Object& object, Call& call) {
   BOOKSTORE_ASSIGN_OR_RETURN(call.return_ns, whole_number(object, "return_ns"));
   if (*call.return_ns < call.call_ns) return wrong("return_ns", "is before 'call_ns'");
   const json::Value& ok = field(object, "ok");
-  if (!ok.is_bool()) return wrong("ok", "is neither true nor false");
+  if (!ok.is_bool()) return wrong("ok", "must be true or false");
   call.ok = ok.get_bool();
-  // What a refusal says beside "not done" may be old: nothing is built on it.
+  // The state in a failure response may be stale, so it is ignored.
   return call.ok ? read_state(object, call) : absl::OkStatus();
 }
 
 absl::Status read_call(std::string_view line, History& history) {
   BOOKSTORE_ASSIGN_OR_RETURN(const json::Value document, json::parse(line));
   const json::Object* const object = document.if_object();
-  if (object == nullptr) return absl::InvalidArgumentError("is no JSON object");
+  if (object == nullptr) return absl::InvalidArgumentError("not a JSON object");
   const json::Value& order = field(*object, "order");
-  if (!order.is_string() || order.get_string().empty()) return wrong("order", "is no order's id");
+  if (!order.is_string() || order.get_string().empty()) return wrong("order", "must be a non-empty string");
   Call call{.line = history.calls + 1};
   BOOKSTORE_ASSIGN_OR_RETURN(const int64_t client, whole_number(*object, "client"));
   call.client = static_cast<uint64_t>(client);
@@ -115,18 +115,18 @@ absl::StatusOr<History> read_history(std::istream& lines, size_t calls_max) {
   while (lines.getline(line.data(), line.size())) {
     if (history.calls == calls_max) {
       return absl::ResourceExhaustedError(
-          absl::StrCat("more than ", calls_max, " calls: record for a shorter time"));
+          absl::StrCat("more than ", calls_max, " operations: record for a shorter time"));
     }
     const absl::Status read = read_call(line.data(), history);
     if (!read.ok()) return base::annotate(read, absl::StrCat("line ", history.calls + 1));
     ++history.calls;
   }
-  // It stops without the end of the file at a line that does not fit.
+  // getline() stops before the end of the file if a line does not fit into the buffer.
   if (!lines.eof()) {
     return absl::InvalidArgumentError(
         absl::StrCat("line ", history.calls + 1, " is longer than ", kLineMax, " characters"));
   }
-  if (history.calls == 0) return absl::InvalidArgumentError("there is no call in it");
+  if (history.calls == 0) return absl::InvalidArgumentError("the history is empty");
   return history;
 }
 

@@ -11,40 +11,43 @@
 #include "absl/status/statusor.h"
 #include "orders/state.h"
 
-// Calls to the executor's API about orders, with what their clients heard: what a history is.
+// Operations on the order executor's API, the history that they form, and its JSON Lines file
+// format. Recorder writes histories, and check() verifies that they are linearizable.
 namespace bookstore::history {
 
 enum class Op : uint8_t { kSubmit, kRead, kCancel };
 std::string_view to_text(Op op);
 
-// Times are nanoseconds of one clock that never jumps.
+// An invocation and its response. Times are nanoseconds on a single monotonic clock.
 struct Call {
   uint64_t client = 0;
   Op op = Op::kRead;
   int64_t call_ns = 0;
-  // Empty: the client never learnt the outcome. It may take effect at any later time, or never.
+  // Empty if the outcome is indeterminate: the operation may take effect at any time after its
+  // invocation, or never.
   std::optional<int64_t> return_ns = {};
-  bool ok = false;  // of an answer; false: proven not done
-  // As an ok answer says it, after the call; empty: the executor does not know the order.
+  bool ok = false;  // Valid if there is a response. False: it definitely had no effect.
+  // The order's state in an ok response. Empty if the executor has no such order.
   std::optional<orders::State> state = {};
-  size_t line = 0;  // of the file, from 1
+  size_t line = 0;  // 1-based line number in the history file.
 
   friend bool operator==(const Call&, const Call&) = default;
 };
 
 struct History {
-  std::map<std::string, std::vector<Call>> orders;  // by id, as they were read
+  std::map<std::string, std::vector<Call>> orders;  // By order id, in file order.
   size_t calls = 0;
 };
 
-// One line of the file, without its end:
+// Returns one line of a history file, without the newline:
 // {"client":1,"op":"submit","order":"ord_1","call_ns":100,"return_ns":180,"ok":true,"state":"accepted"}
-// `ok` and `state` are null where `return_ns` is; `state` is "unknown" for an unknown order.
+// `ok` and `state` are null if `return_ns` is null. `state` is "unknown" for an unknown order.
 std::string write_call(const std::string& order, const Call& call);
 
 inline constexpr size_t kCallsMax = 5'000'000;
 
-// InvalidArgument names the first line that is no call. ResourceExhausted: more than `calls_max`.
+// Parses a history file. Returns InvalidArgument if it is empty or has a malformed line (the
+// message gives the line number), and ResourceExhausted if it has more than `max_operations` lines.
 absl::StatusOr<History> read_history(std::istream& lines, size_t calls_max = kCallsMax);
 
 }  // namespace bookstore::history

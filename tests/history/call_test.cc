@@ -26,7 +26,7 @@ std::string changed(const std::string& from, const std::string& to) {
   return line.replace(at, from.size(), to);
 }
 
-TEST(Calls, WhatIsWrittenIsRead) {
+TEST(HistoryFile, OperationsRoundTrip) {
   const std::vector<Call> calls = {
       {7, Op::kSubmit, 100, 180, true, orders::State::kAccepted, 1},
       {8, Op::kSubmit, 100, 190, false, std::nullopt, 2},
@@ -43,28 +43,28 @@ TEST(Calls, WhatIsWrittenIsRead) {
   EXPECT_EQ(write_call("ord_1", {1, Op::kSubmit, 100, 180, true, orders::State::kAccepted}), kCall);
 }
 
-TEST(Calls, AWrongLineIsNamedWithItsRule) {
-  EXPECT_EQ(complaint_about("[1]"), "line 2: is no JSON object");
+TEST(HistoryFile, ErrorNamesLineAndField) {
+  EXPECT_EQ(complaint_about("[1]"), "line 2: not a JSON object");
   EXPECT_EQ(complaint_about(changed("\"op\":\"submit\"", "\"op\":\"buy\"")),
-            "line 2: 'op' is none of submit, read, cancel");
+            "line 2: 'op' must be one of submit, read, cancel");
   EXPECT_EQ(complaint_about(changed("100", "\"100\"")),
-            "line 2: 'call_ns' is no whole number from 0 on");
+            "line 2: 'call_ns' must be a non-negative integer");
   EXPECT_EQ(complaint_about(changed("180", "99")), "line 2: 'return_ns' is before 'call_ns'");
   EXPECT_EQ(complaint_about(changed("\"return_ns\":180,", "")), "line 2: 'return_ns' is missing");
-  EXPECT_EQ(complaint_about(changed("true", "1")), "line 2: 'ok' is neither true nor false");
+  EXPECT_EQ(complaint_about(changed("true", "1")), "line 2: 'ok' must be true or false");
   EXPECT_EQ(complaint_about(changed("accepted", "unknown")),
-            "line 2: 'state' is unknown after a call that was done");
+            "line 2: 'state' cannot be unknown after a successful submit or cancel");
   EXPECT_EQ(complaint_about(changed("accepted", "submitting")),
-            "line 2: 'state' is none of unknown, accepted, executing, completed, failed, "
+            "line 2: 'state' must be one of unknown, accepted, executing, completed, failed, "
             "needs_attention, canceled");
-  EXPECT_EQ(complaint_about(changed("ord_1", "")), "line 2: 'order' is no order's id");
+  EXPECT_EQ(complaint_about(changed("ord_1", "")), "line 2: 'order' must be a non-empty string");
   EXPECT_EQ(complaint_about(std::string(2'000, 'x')), "line 2 is longer than 1000 characters");
-  // Cut off in the middle by whoever killed the recorder.
+  // A line that was truncated because the recorder was killed.
   EXPECT_EQ(complaint_about(std::string(kCall).substr(0, 40)).substr(0, 8), "line 2: ");
 }
 
-TEST(Calls, AFileHasAnEnd) {
-  EXPECT_EQ(read("").status().message(), "there is no call in it");
+TEST(HistoryFile, RejectsEmptyAndOversizedHistories) {
+  EXPECT_EQ(read("").status().message(), "the history is empty");
   const std::string three = std::string(kCall) + "\n" + kCall + "\n" + kCall;
   EXPECT_TRUE(read(three, 3).ok());
   EXPECT_TRUE(absl::IsResourceExhausted(read(three, 2).status()));

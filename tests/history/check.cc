@@ -45,7 +45,7 @@ std::string table(const Contradiction& contradiction, bool coloured) {
                     {milliseconds(*call.return_ns - begin_ns)},
                     {std::string(state_text(call)), terminal::Colour::kRed}});
   }
-  return terminal::format_table({"line", "client", "call", "from ms", "to ms", "answer"}, rows,
+  return terminal::format_table({"line", "client", "op", "from ms", "to ms", "response"}, rows,
                                 coloured);
 }
 
@@ -59,7 +59,7 @@ json::Object to_json(const Contradiction& contradiction) {
                                  {"return_ns", *call.return_ns},
                                  {"state", state_text(call)}});
   }
-  return {{"order", contradiction.order}, {"why", contradiction.sentence}, {"calls", calls}};
+  return {{"order", contradiction.order}, {"reason", contradiction.sentence}, {"operations", calls}};
 }
 
 }  // namespace
@@ -82,23 +82,23 @@ Report check(const History& history, const SearchLimits& limits) {
 std::string describe(const Report& report, bool coloured) {
   std::string text;
   for (const Contradiction& contradiction : report.contradictions) {
-    absl::StrAppend(&text, "VIOLATION of ", contradiction.order, ": ", contradiction.sentence, "\n",
+    absl::StrAppend(&text, "VIOLATION in ", contradiction.order, ": ", contradiction.sentence, "\n",
                     table(contradiction, coloured), "\n");
   }
   for (size_t i = 0; i < std::min(report.undecided.size(), kNamedMax); ++i)
     absl::StrAppend(&text, "undecided: ", report.undecided[i], "\n");
-  absl::StrAppend(&text, report.calls, " calls about ", report.orders, " orders: ");
+  absl::StrAppend(&text, report.calls, " operations on ", report.orders, " orders: ");
   switch (report.verdict) {
     case Verdict::kLinearizable:
       return absl::StrCat(text, "linearizable\n");
     case Verdict::kViolation:
-      return absl::StrCat(text, "NOT linearizable, ", report.violated, " orders contradict\n");
+      return absl::StrCat(text, "NOT linearizable, ", report.violated, " orders with violations\n");
     case Verdict::kUndecided:
       break;
   }
   return absl::StrCat(text, "undecided after ", report.steps, " steps, for ",
                       report.undecided.size(),
-                      " orders: neither yes nor no; allow more with --steps\n");
+                      " orders; raise the limit with --steps\n");
 }
 
 json::Object to_json(const Report& report) {
@@ -107,7 +107,7 @@ json::Object to_json(const Report& report) {
     violations.push_back(to_json(contradiction));
   for (const std::string& order : report.undecided) undecided.emplace_back(order);
   return {{"verdict", to_text(report.verdict)},
-          {"calls", report.calls},
+          {"operations", report.calls},
           {"orders", report.orders},
           {"steps", report.steps},
           {"violated", report.violated},

@@ -8,38 +8,40 @@
 
 namespace bookstore::history {
 
-// Why one order's calls cannot be: the fewest of them that contradict each other. Without any one
-// of their answers the others could be true.
+// A minimal set of operations on one order that is not linearizable: without any one of their
+// responses, the rest would be. It may be larger if shrinking ran out of steps.
 struct Contradiction {
   std::string order;
-  std::vector<Call> calls;  // as they began
+  std::vector<Call> calls;  // Sorted by invocation time.
   std::string sentence;
 };
 
+// The result of the linearizability check of a history.
 struct Report {
   Verdict verdict = Verdict::kLinearizable;
   size_t calls = 0, orders = 0;
   uint64_t steps = 0;
-  size_t violated = 0;                        // orders
-  std::vector<Contradiction> contradictions;  // of the first of them
-  std::vector<std::string> undecided;         // orders
+  size_t violated = 0;  // Number of orders with a violation.
+  std::vector<Contradiction> contradictions;  // For the first kMaxCounterexamples of them.
+  std::vector<std::string> undecided;  // Ids of the orders that hit a search limit.
 };
 
 inline constexpr size_t kExplainedMax = 5;
 
-// Each order by itself: a history is linearizable when each object's is (Herlihy and Wing 1990).
-// The limits are one order's.
+// Checks a history for `./bookstore chaos`. Each order is checked separately, because a history is
+// linearizable if the subhistory of each object is (Herlihy and Wing 1990). `limits` apply per
+// order. A violation takes precedence over an undecided order in the verdict.
 Report check(const History& history, const SearchLimits& limits = {});
 
-// For `calls` that search() finds violated.
+// Shrinks `operations`, for which search() returned kViolation, to a counterexample.
 Contradiction explain(const std::string& order, const std::vector<Call>& calls,
                       const SearchLimits& limits);
 
-// For people, with an end of line; and the same for programs.
+// Format the report as newline-terminated text and as JSON.
 std::string describe(const Report& report, bool coloured);
 json::Object to_json(const Report& report);
 
-// 0: linearizable; 2: it is not; 3: undecided.
+// Returns 0 if the history is linearizable, 2 on a violation and 3 if it is undecided.
 int exit_code(const Report& report);
 
 }  // namespace bookstore::history

@@ -22,7 +22,7 @@ History stored(const std::string& name) {
   return history.value_or(History());
 }
 
-TEST(Histories, GoodOnesAreAccepted) {
+TEST(Check, AcceptsLinearizableHistories) {
   int good = 0;
   for (const auto& entry : std::filesystem::directory_iterator(kData)) {
     const std::string name = entry.path().stem();
@@ -35,7 +35,7 @@ TEST(Histories, GoodOnesAreAccepted) {
   EXPECT_GE(good, 4);
 }
 
-// A story that cannot be, and the lines that are enough to see it.
+// A non-linearizable history file with the lines and message of its expected counterexample.
 struct Impossible {
   const char* name;
   std::vector<size_t> lines;
@@ -44,7 +44,7 @@ struct Impossible {
 
 class ImpossibleHistory : public testing::TestWithParam<Impossible> {};
 
-TEST_P(ImpossibleHistory, IsToldWithTheFewestCalls) {
+TEST_P(ImpossibleHistory, ReportsMinimalCounterexample) {
   const Report report = check(stored(GetParam().name));
   EXPECT_EQ(report.verdict, Verdict::kViolation);
   EXPECT_EQ(exit_code(report), 2);
@@ -56,27 +56,26 @@ TEST_P(ImpossibleHistory, IsToldWithTheFewestCalls) {
 }
 
 INSTANTIATE_TEST_SUITE_P(
-    Stories, ImpossibleHistory,
-    testing::Values(Impossible{"bad_lost_after_a_restart", {2, 4}, "after the first answer"},
-                    Impossible{"bad_old_state_at_another_member", {3, 5}, "after the first answer"},
-                    Impossible{"bad_refused_and_done", {2}, "nobody had begun to submit it"},
-                    Impossible{"bad_canceled_by_nobody", {3}, "nobody had begun to cancel it"},
-                    Impossible{"bad_canceled_twice", {2, 3}, "no order of these calls"},
-                    Impossible{
-                        "bad_completed_after_it_was_given_up", {3, 4}, "after the first answer"}),
+    Files, ImpossibleHistory,
+    testing::Values(Impossible{"bad_lost_after_a_restart", {2, 4}, "cannot follow the first"},
+                    Impossible{"bad_stale_read", {3, 5}, "cannot follow the first"},
+                    Impossible{"bad_failed_submit_took_effect", {2}, "no submit could have"},
+                    Impossible{"bad_canceled_without_cancel", {3}, "no cancel could have"},
+                    Impossible{"bad_canceled_twice", {2, 3}, "have no valid linearization"},
+                    Impossible{"bad_completed_after_abort", {3, 4}, "cannot follow the first"}),
     [](const auto& story) { return std::string(story.param.name); });
 
-TEST(Histories, AViolationIsATableForPeople) {
-  EXPECT_EQ(describe(check(stored("bad_old_state_at_another_member")), false),
-            "VIOLATION of ord_1: after the first answer the second is impossible\n"
-            "line  client  call  from ms  to ms  answer\n"
+TEST(Check, DescribesViolationAsTable) {
+  EXPECT_EQ(describe(check(stored("bad_stale_read")), false),
+            "VIOLATION in ord_1: the second response cannot follow the first\n"
+            "line  client  op    from ms  to ms  response\n"
             "3     1       read  0.000    0.400  completed\n"
             "5     2       read  1.000    1.400  executing\n"
             "\n"
-            "6 calls about 1 orders: NOT linearizable, 1 orders contradict\n");
+            "6 operations on 1 orders: NOT linearizable, 1 orders with violations\n");
 }
 
-TEST(Histories, ALimitIsNeitherYesNorNo) {
+TEST(Check, SearchLimitGivesUndecided) {
   const History history = stored("good_overlapping_calls");
   for (const SearchLimits limits :
        {SearchLimits{.steps_max = 3}, SearchLimits{.memory_bytes_max = 3}}) {
@@ -87,9 +86,9 @@ TEST(Histories, ALimitIsNeitherYesNorNo) {
   }
 }
 
-// Sixteen clients that ask at once are no more work than one after the other: 2^16 orders of their
-// calls would be.
-TEST(Histories, ManyCallsAtOnceTakeFewSteps) {
+// Sixteen concurrent reads must cost about as much as sequential ones. A search without pruning
+// would visit 2^16 subsets in each round.
+TEST(Check, ConcurrentReadsTakeFewSteps) {
   History history;
   std::vector<Call>& calls = history.orders["ord_1"];
   calls.push_back(

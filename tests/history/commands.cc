@@ -20,8 +20,8 @@ namespace bookstore::history {
 namespace {
 
 constexpr char kVerdicts[] =
-    "Exit code 0: linearizable; 2: it is not, and the fewest calls that show it are printed;\n"
-    "3: undecided within the steps, which is neither yes nor no; 1: there is no such history.";
+    "Exit code 0: linearizable; 2: not linearizable, and a minimal counterexample is printed;\n"
+    "3: undecided within the search limits; 1: the history could not be recorded or read.";
 
 struct Options {
   std::filesystem::path file;
@@ -33,10 +33,10 @@ struct Options {
 };
 
 void add_judging(CLI::App& command, Options& options) {
-  command.add_option("--steps", options.limits.steps_max, "for each order, before it is undecided")
+  command.add_option("--steps", options.limits.steps_max, "search step limit per order")
       ->capture_default_str()
       ->check(CLI::PositiveNumber);
-  command.add_flag("--json", options.as_json, "for programs");
+  command.add_flag("--json", options.as_json, "print JSON");
 }
 
 int judge(const Options& options) {
@@ -67,12 +67,12 @@ int record_and_judge(const Options& options) {
   const auto recording = record(options);
   if (!recording.ok()) return terminal::fail(recording.status());
   terminal::Console console(options.as_json ? stderr : stdout);
-  console.line(absl::StrCat(options.file.string(), ": ", recording->calls, " calls, ",
-                            recording->unanswered, " of them without an answer; ",
+  console.line(absl::StrCat(options.file.string(), ": ", recording->calls, " operations, ",
+                            recording->unanswered, " indeterminate; ",
                             recording->accepted, " of ", recording->orders, " orders accepted"));
   if (recording->not_seen_again > 0)
     return terminal::fail(absl::StrCat(recording->not_seen_again,
-                                       " orders could not be looked at in the end: is the "
+                                       " orders failed the final read: is the "
                                        "executor running?"));
   return judge(options);
 }
@@ -82,28 +82,28 @@ int record_and_judge(const Options& options) {
 void add_history_commands(CLI::App& chaos, int& exit_code) {
   const auto to_record = std::make_shared<Options>();
   CLI::App* const record = chaos.add_subcommand(
-      "record-history", "Write down what clients hear of a running platform's executor.");
+      "record-history", "Record a history of operations on a running executor and check it.");
   record->add_option("--history", to_record->file, "the file to write")
       ->required()
       ->type_name("FILE");
-  record->add_option("--seconds", to_record->seconds, "how long")
+  record->add_option("--seconds", to_record->seconds, "duration of the recording")
       ->capture_default_str()
       ->check(CLI::Range(int64_t{1}, Recorder::kLongestMs / 1'000));
-  record->add_option("--clients", to_record->clients, "how many, all about the same few orders")
+  record->add_option("--clients", to_record->clients, "number of concurrent clients")
       ->capture_default_str()
       ->check(CLI::Range(1, 256));
-  record->add_option("--state", to_record->state, "where the platform keeps its data")
+  record->add_option("--state", to_record->state, "the platform's state folder")
       ->capture_default_str()
       ->type_name("DIR");
   add_judging(*record, *to_record);
   record->callback([&exit_code, to_record] { exit_code = record_and_judge(*to_record); });
-  record->footer("Kill and stop members meanwhile: the history is judged afterwards.\n" +
+  record->footer("Kill or pause executors during the recording. The check runs at the end.\n" +
                  std::string(kVerdicts));
 
   const auto to_check = std::make_shared<Options>();
   CLI::App* const check = chaos.add_subcommand(
-      "check-history", "Is there one order of these calls in which every answer is right?");
-  check->add_option("file", to_check->file, "a call a line, as record-history writes them")
+      "check-history", "Check that a recorded history is linearizable.");
+  check->add_option("file", to_check->file, "a history file, as written by record-history")
       ->required()
       ->type_name("FILE");
   add_judging(*check, *to_check);

@@ -6,7 +6,8 @@ class App;
 
 namespace bookstore::history {
 
-// `chaos record-history` and `chaos check-history`; `exit_code` outlives the commands.
+// Adds the `record-history` and `check-history` subcommands to `./bookstore chaos`. They store
+// their result in `exit_code`, which must outlive `chaos`.
 void add_history_commands(CLI::App& chaos, int& exit_code);
 
 }  // namespace bookstore::history

@@ -6,17 +6,18 @@
 namespace bookstore::history {
 namespace {
 
-// What may be spent on finding fewer calls, in searches as long as the longest: then it is told
-// with more of them than needed.
+// The step budget for shrinking, as a multiple of the limit for one search. When it is used up, the
+// counterexample may not be minimal.
 constexpr uint64_t kSearches = 20;
 
 bool is_answer(const Call& call) {
   return call.return_ns && call.ok;
 }
 
-// Takes answers away as long as the rest cannot be. Without an answer a read says nothing, and a
-// submit or cancel may have taken effect at any later time, or never: that makes no possible
-// history impossible, so what was needed once is needed to the end.
+// Removes responses for as long as the remaining history still has a violation. A read without its
+// response is dropped, and a submit or cancel becomes indeterminate. Removing a response never
+// makes a linearizable history non-linearizable, so a response that was once necessary stays
+// necessary.
 class Shrinking {
  public:
   Shrinking(const std::vector<Call>& calls, const SearchLimits& limits)
@@ -43,6 +44,7 @@ class Shrinking {
   }
 
  private:
+  // Finds the shortest prefix of the responses that has a violation, by binary search.
   void end_at_first_contradiction() {
     size_t possible = 0, end = answers_.size();
     while (end - possible > 1) {
@@ -75,27 +77,28 @@ class Shrinking {
 
   const SearchLimits limits_;
   uint64_t steps_left_;
-  std::vector<Call> answers_;  // as they returned
+  std::vector<Call> answers_;  // Sorted by response time.
   std::vector<Call> others_;
 };
 
-// One answer is impossible by itself: what it speaks of had not begun.
+// Explains a response that is invalid on its own, usually because no operation that could have
+// caused it had been invoked.
 std::string why_alone(const Call& answer, const std::vector<Call>& calls) {
   if (after(answer, kNotSubmitted, {true, true}) == 0)
-    return "a " + std::string(to_text(answer.op)) + " that was done never answers this";
+    return "a successful " + std::string(to_text(answer.op)) + " never returns this state";
   const bool submitted = std::any_of(calls.begin(), calls.end(), [&](const Call& call) {
     const bool refused = call.return_ns && !call.ok;
     return call.op == Op::kSubmit && !refused && call.call_ns <= *answer.return_ns;
   });
-  return submitted ? "nobody had begun to cancel it by then"
-                   : "nobody had begun to submit it by then";
+  return submitted ? "no cancel could have taken effect by then"
+                   : "no submit could have taken effect by then";
 }
 
 std::string why(const std::vector<Call>& left, const std::vector<Call>& calls) {
   if (left.size() == 1) return why_alone(left[0], calls);
   if (left.size() == 2 && *left[0].return_ns < left[1].call_ns)
-    return "after the first answer the second is impossible";
-  return "there is no order of these calls in which each answer is right";
+    return "the second response cannot follow the first";
+  return "these operations have no valid linearization";
 }
 
 }  // namespace

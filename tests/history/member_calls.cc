@@ -9,7 +9,8 @@ namespace executor = contracts::executor;
 
 constexpr base::DurationMs kCallMs = 1'000;
 
-// No breaker: a member that has just come back is the one to ask.
+// Circuit breakers never open, because a member that has just restarted is the most useful one to
+// test.
 const resilience::PolicyInForce& whoever_fails_is_asked() {
   static const resilience::PolicyInForce policies([] {
     resilience::FailurePolicy policy;
@@ -113,7 +114,7 @@ Call MemberCalls::cancel(const std::string& order) {
       look_elsewhere(reply->leader_hint());
       refused(call);
       break;
-    case executor::ADMIN_OUTCOME_REFUSED:
+    case executor::ADMIN_OUTCOME_REJECTED:
     case executor::ADMIN_OUTCOME_UNKNOWN_ORDER:
       refused(call);
       break;

@@ -8,8 +8,8 @@ namespace {
 using orders::State;
 
 struct Place {
-  std::optional<State> state = {};  // empty: not submitted
-  bool given_up = false;            // by a cancel that came too late to end it at once
+  std::optional<State> state = {};  // Empty if the order has not been submitted.
+  bool given_up = false;  // A cancel succeeded after execution had started.
 };
 
 constexpr std::array<Place, 9> kPlaces = {{
@@ -62,6 +62,7 @@ size_t row_of(Unanswered unanswered) {
   return (unanswered.submit ? 1u : 0u) + (unanswered.cancel ? 2u : 0u);
 }
 
+// The transitive closure of every state set, for each of the four values of Indeterminate.
 using Table = std::array<std::array<Places, kSets>, 4>;
 
 Table make_table() {

@@ -4,31 +4,32 @@
 
 #include "tests/history/call.h"
 
-// What an order does when its calls come one after the other: the specification that a history is
-// held against. An order moves by itself along the table of orders/state.h, so after a call it is
-// not in one place but in one of several; an answer says which of them are left.
+// The sequential specification of one order (the model, in Porcupine's terms) against which
+// histories are checked. The model is nondeterministic: the executor advances an order through the
+// transitions of orders/state.h without any client operation. The checker therefore tracks a set of
+// possible states, and each response narrows that set.
 namespace bookstore::history {
 
-// A set of places, one bit each.
+// A set of model states, one bit per state.
 using Places = uint32_t;
 inline constexpr Places kNotSubmitted = 1;
 
-// Calls of unknown outcome that have begun: from then on they may take effect at any moment, so
-// what they do is one more thing that the order does by itself.
+// The kinds of indeterminate operations that have been invoked so far. Each may take effect at any
+// later time, so the model treats it as one more internal transition.
 struct Unanswered {
   bool submit = false;
   bool cancel = false;
 };
 
-// `from`, and wherever the order may have gone from there without an answered call.
+// Returns `from` plus all states that are reachable from it by internal transitions.
 Places reachable(Places from, Unanswered unanswered);
 
-// Where the order may be after the call took effect and gave its answer; 0: it cannot have given
-// this answer. The call is answered and ok.
-//   submit   of an unknown order accepts it; of a known one changes nothing
-//   read     changes nothing
-//   cancel   ends an accepted order, or decides that one which is executing or parked will fail;
-//            of two cancels of an order at most one is done
+// Returns the possible states after `operation` took effect and returned its response, or 0 if that
+// response is impossible. `operation` must have an ok response.
+//   submit   Accepts an unknown order. Has no effect on a known order.
+//   read     Has no effect.
+//   cancel   Cancels an accepted order. Aborts an order that is executing or needs attention,
+//            which can then only fail. At most one cancel of an order succeeds.
 Places after(const Call& call, Places from, Unanswered unanswered);
 
 }  // namespace bookstore::history

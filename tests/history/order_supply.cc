@@ -69,9 +69,9 @@ absl::StatusOr<contracts::executor::SubmitRequest> OrderSupply::make(
   outcome.answer = {202, "{}"};
   outcome.submit_bytes = submit.SerializeAsString();
   outcome.accept_before_ms = accept_before_ms;
-  outcome.cleans_up = false;  // no checker was asked
+  outcome.cleans_up = false;  // No checker was called.
   BOOKSTORE_ASSIGN_OR_RETURN(const bool written, store.write_outcome(outcome, deadline));
-  if (!written) return absl::AbortedError("somebody else took " + held.order_id.value + " over");
+  if (!written) return absl::AbortedError("an orchestrator took over " + held.order_id.value);
   return submit;
 }
 
@@ -90,7 +90,7 @@ absl::StatusOr<std::string> OrderSupply::card_token(const std::string& order_id,
       payment_.call_and_wait(contracts::payment::kTokenise, request,
                              {.deadline = base::Deadline::after(clock_, kMakeMs)}));
   if (reply.token().empty())
-    return absl::UnknownError("a card was refused: " + reply.refusal_code());
+    return absl::UnknownError("the test card was declined: " + reply.refusal_code());
   return reply.token();
 }
 

@@ -12,17 +12,19 @@
 
 namespace bookstore::history {
 
-// Makes orders that a running platform knows and nobody has submitted yet: priced, with a card in
-// the vault and a row that says `submitting`, as a checkout leaves them. So they are executed,
-// charged and audited like any other. One thread.
+// Creates orders for Recorder in the state in which a checkout leaves them just before Submit:
+// priced, with a card in the vault and a row in state `submitting`. They are therefore executed,
+// charged and audited like real orders. Not thread-safe.
 class OrderSupply {
  public:
-  // An orchestrator submits an order itself when its row was left alone for so long.
+  // The lease on a new order. When it expires, an orchestrator takes the order over and submits it.
   static constexpr base::DurationMs kLeftAloneMs = 55'000;
 
   OrderSupply(const platform::Endpoints& endpoints, const base::Clock& clock, base::Random& random);
 
-  // The executor accepts it until `accept_before_ms` of replicated time, and knows it until then.
+  // Creates an order and returns its Submit request. The executor accepts the request, and retains
+  // the order, until `accept_before_ms` in replicated time. Returns an error if the orchestrator,
+  // payment or the database fails.
   absl::StatusOr<contracts::executor::SubmitRequest> make(base::WallMs accept_before_ms);
 
  private:

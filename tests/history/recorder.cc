@@ -11,16 +11,16 @@ namespace {
 
 using std::chrono::steady_clock;
 
-constexpr base::DurationMs kLeaderMs = 15'000;  // to find one at the start
+constexpr base::DurationMs kLeaderMs = 15'000;  // For finding a leader at the start.
 constexpr base::DurationMs kLookAgainMs = 50;
-constexpr base::DurationMs kThinkMaxMs = 40;  // of a client, between two calls
+constexpr base::DurationMs kThinkMaxMs = 40;  // Maximum pause between a client's operations.
 constexpr base::DurationMs kMakeAgainMs = 200;
-constexpr base::DurationMs kLastLookMs = 120'000;  // at all orders, in the end
-constexpr int kUses = 40;                          // of an order, before the next takes its place
+constexpr base::DurationMs kLastLookMs = 120'000;  // For the final reads of all orders.
+constexpr int kUses = 40;  // Operations on an order before it is replaced.
 constexpr size_t kClientsPerOrder = 3;
-constexpr size_t kRecent = 64;  // older orders that are still asked about now and then
+constexpr size_t kRecent = 64;  // The newest orders, which still get occasional operations.
 constexpr size_t kOrdersMax = 200'000;
-constexpr uint64_t kShopItself = 0;  // the client that stands for the orchestrators
+constexpr uint64_t kShopItself = 0;  // The client id that represents the orchestrators.
 
 Now since_now() {
   return [begun = steady_clock::now()]() -> int64_t {
@@ -77,7 +77,7 @@ absl::Status Recorder::open() {
   base::WallMs time_ms = 0;
   while ((time_ms = calls.leader_time_ms()) == 0) {
     if (deadline.passed(clock_))
-      return absl::UnavailableError("no member of the executor leads and knows the time");
+      return absl::UnavailableError("the executor cluster has no leader with a replicated time");
     pause(kLookAgainMs);
   }
   accept_before_ms_ = time_ms + 2 * kLongestMs;
@@ -90,7 +90,8 @@ absl::Status Recorder::open() {
 
 absl::Status Recorder::make_order() {
   auto order = std::make_shared<Shared>();
-  // When nobody has submitted it by then, an orchestrator does. Nobody hears its answer here.
+  // An orchestrator submits the order if no client has done so when the lease expires. The recorder
+  // cannot observe that, so it records an indeterminate submit at that time.
   const Call by_the_shop{.client = kShopItself,
                          .op = Op::kSubmit,
                          .call_ns = now_() + OrderSupply::kLeftAloneMs * 1'000'000};
@@ -114,7 +115,7 @@ absl::Status Recorder::make_order() {
   return absl::OkStatus();
 }
 
-// While the platform cannot make any, its clients go on with those they have.
+// Replaces used-up orders. While that fails, the clients keep using the current ones.
 void Recorder::keep_making() {
   for (;;) {
     {
@@ -176,7 +177,7 @@ bool Recorder::pause(base::DurationMs pause_ms) {
                             [this] { return stopping_; });
 }
 
-// --- The end -------------------------------------------------------------------------------------
+// --- Shutdown ------------------------------------------------------------------------------------
 
 void Recorder::stop() {
   {
@@ -188,7 +189,7 @@ void Recorder::stop() {
   threads_.clear();
 }
 
-// An order that was accepted and is lost shows here at the latest.
+// Reads every order a final time, so that the loss of an accepted order appears in the history.
 void Recorder::look_once_more(uint64_t client, base::Deadline deadline) {
   std::optional<MemberCalls> calls;
   uint64_t place = 0;

@@ -16,38 +16,42 @@
 
 namespace bookstore::history {
 
+// Totals of a finished recording.
 struct Recording {
   size_t calls = 0, unanswered = 0;
   size_t orders = 0, accepted = 0;
-  size_t not_seen_again = 0;  // orders that no member answered about in the end
+  size_t not_seen_again = 0;  // Orders whose final submit or read timed out.
 };
 
-// Clients that talk to the executor's members themselves, all about the same few orders, so that
-// their calls overlap; every call becomes a line of a history. What happens to the platform
-// meanwhile is up to the caller. The file has its name when it is whole: a history with a Submit
-// missing would look like a violation.
+// Records a history for `./bookstore chaos`. Client threads call the executor members directly and
+// share a few orders, so that their operations overlap. The caller injects the faults.
+// The file is written under a temporary name and renamed by finish(), because a history that lacks
+// a submit would look like a violation. Call the public methods from one thread.
 class Recorder {
  public:
   struct Config {
     std::filesystem::path file;
     size_t clients = 8;
   };
-  // An order is forgotten by the executor after that long, so no recording may be longer.
+  // The maximum duration of a recording. The executor retains the orders for at least this long.
   static constexpr base::DurationMs kLongestMs = 3'600'000;
 
-  // Makes the first orders, then returns with all clients at work.
+  // Creates the first orders and starts the clients. Returns an error if the file cannot be
+  // written, there is no leader or an order cannot be created. `clock` and `random` must outlive
+  // the recorder.
   static absl::StatusOr<std::unique_ptr<Recorder>> start(Config config,
                                                          const platform::Endpoints& endpoints,
                                                          const base::Clock& clock,
                                                          base::Random& random);
-  // Stops without a file unless finish() was called.
+  // Stops the clients. Discards the history unless finish() succeeded.
   ~Recorder();
   Recorder(const Recorder&) = delete;
   Recorder& operator=(const Recorder&) = delete;
 
-  // The platform has other addresses now.
+  // Makes the clients reconnect after the platform's addresses have changed.
   void moved(const platform::Endpoints& endpoints);
-  // Submits whatever nobody has, reads every order once more, closes the file.
+  // Stops the clients, submits the orders that are not yet accepted, reads every order a final time
+  // and closes the file. Returns Unavailable if the file cannot be written.
   absl::StatusOr<Recording> finish();
 
  private:
@@ -69,12 +73,13 @@ class Recorder {
   void look_once_more(uint64_t client, base::Deadline deadline);
   SharedOrder choose();
   bool submit(MemberCalls& calls, Shared& order);
-  // True: answered and done.
+  // Appends the operation to the history. Returns true if it has an ok response.
   bool note(const Shared& order, const Call& call);
-  // False: it is time to stop.
+  // Sleeps for `pause_ms`. Returns false if the recorder is stopping.
   bool pause(base::DurationMs pause_ms);
   void stop();
-  // Of the place where the platform is now, made anew where `place` is another.
+  // Recreates the client if `version` differs from the current endpoints version, and updates
+  // `version`.
   void follow(uint64_t client, uint64_t& place, std::optional<MemberCalls>& calls);
 
   const Config config_;
@@ -82,21 +87,21 @@ class Recorder {
   const base::Clock& clock_;
   base::Random& random_;
   const Now now_;
-  std::optional<OrderSupply> supply_;  // of the thread that makes orders
-  uint64_t supplied_from_ = 0;         // the place
+  std::optional<OrderSupply> supply_;  // Used by the generator thread.
+  uint64_t supplied_from_ = 0;  // The endpoints version of generator_.
   base::WallMs accept_before_ms_ = 0;
 
-  std::mutex mutex_;  // guards what follows
+  std::mutex mutex_;  // Guards the members below, up to recording_.
   std::condition_variable changed_;
   bool stopping_ = false;
   platform::Endpoints endpoints_;
-  uint64_t place_ = 1;                // counts the addresses that the platform has had
-  std::vector<SharedOrder> current_;  // what clients ask about; who is used up is replaced
-  std::vector<SharedOrder> orders_;   // all, as they were made
+  uint64_t place_ = 1;  // Incremented when the endpoints change.
+  std::vector<SharedOrder> current_;  // Orders in use. Each is replaced after kUses operations.
+  std::vector<SharedOrder> orders_;  // All orders, in creation order.
   std::ofstream out_;
   Recording recording_;
 
-  std::atomic<size_t> looked_at_ = 0;  // of orders_, in the end
+  std::atomic<size_t> looked_at_ = 0;  // Next index into orders_ for the final reads.
   std::vector<std::thread> threads_;
 };
 

@@ -12,9 +12,10 @@ namespace bookstore::history {
 namespace {
 
 constexpr int64_t kNever = std::numeric_limits<int64_t>::max();
-// Of an entry of the memory, beside its own bytes.
+// Estimated overhead of one cache entry, in addition to its key.
 constexpr size_t kEntryBytes = 80;
 
+// Iterative depth-first search over the linearizations of one order's operations.
 class Search {
  public:
   Search(const std::vector<Call>& calls, const SearchLimits& limits) : limits_(limits) {
@@ -41,11 +42,13 @@ class Search {
   }
 
  private:
-  // Calls that may be next: those not done before `end` that began before one not done returned.
+  // The candidates for the next step: the unlinearized operations before index `end`. They were all
+  // invoked by `until_ns`, the earliest response time of an unlinearized operation.
   struct Window {
     int64_t until_ns = kNever;
     size_t end = 0;
   };
+  // One linearized operation on the backtracking stack.
   struct Taken {
     size_t call;
     Places before;
@@ -62,6 +65,7 @@ class Search {
     return window;
   }
 
+  // Linearizes one more operation. Returns false if no untried candidate fits.
   bool go_on() {
     const Window window = this->window();
     const Unanswered unanswered{submit_ns_ <= window.until_ns, cancel_ns_ <= window.until_ns};
@@ -70,8 +74,9 @@ class Search {
       ++steps_;
       return reachable(after(calls_[call], now, unanswered), unanswered);
     };
-    // One that says nothing new and does nothing: whatever is possible with it later is possible
-    // with it now, so no other choice has to be tried. Whoever came back here found none.
+    // An operation that has no effect and does not narrow the state set can be linearized now
+    // without losing any solution, so no alternative has to be tried. This pass is skipped after
+    // backtracking, because it found nothing the first time.
     for (size_t i = first_; next_ == first_ && i < window.end; ++i) {
       if (done_[i] || !changes_nothing(calls_[i], now) || then(i) != now) continue;
       take(i, now, true);
@@ -98,6 +103,7 @@ class Search {
     next_ = first_;
   }
 
+  // Undoes steps up to the last one that had alternatives. Returns false if there is none.
   bool go_back() {
     while (!taken_.empty()) {
       const Taken last = taken_.back();
@@ -111,8 +117,8 @@ class Search {
     return false;
   }
 
-  // False: the same calls were done before, in another order, and left the order in the same
-  // places. Whatever can follow was tried then.
+  // Caches the configuration that linearizing `operation` leads to. Returns false if the same set
+  // of operations has already led to the same state set, so all continuations have been tried.
   bool remember(size_t call, Places then, size_t end) {
     size_t first = first_;
     while (first < end && (done_[first] || first == call)) ++first;
@@ -124,7 +130,8 @@ class Search {
       if (done_[i] || i == call)
         bits[(i - first) / 8] = static_cast<char>(bits[(i - first) / 8] | 1 << (i - first) % 8);
     }
-    // The window's end differs with the way here, and the bits behind the last one are all 0.
+    // Trims trailing zero bytes, because the window's end depends on the path to this
+    // configuration.
     while (key.back() == '\0' && key.size() > sizeof(first) + sizeof(then)) key.pop_back();
     const size_t bytes = key.size() + kEntryBytes;
     const bool fresh = seen_.insert(std::move(key)).second;
@@ -133,12 +140,12 @@ class Search {
   }
 
   const SearchLimits limits_;
-  std::vector<Call> calls_;                          // answered and ok, as they began
-  int64_t submit_ns_ = kNever, cancel_ns_ = kNever;  // the first of unknown outcome
+  std::vector<Call> calls_;  // Those with an ok response, by invocation time.
+  int64_t submit_ns_ = kNever, cancel_ns_ = kNever;  // The earliest indeterminate invocations.
 
   std::vector<bool> done_;
-  size_t first_ = 0;  // not done
-  size_t next_ = 0;   // to be tried here
+  size_t first_ = 0;  // The first unlinearized operation.
+  size_t next_ = 0;  // The next candidate to try at this depth.
   Places places_ = kNotSubmitted;
   std::vector<Taken> taken_;
   std::unordered_set<std::string> seen_;

@@ -7,12 +7,14 @@
 
 namespace bookstore::history {
 
+// The result of a linearizability check.
 enum class Verdict : uint8_t {
   kLinearizable,
   kViolation,
-  kUndecided,  // a limit came first: neither yes nor no
+  kUndecided,  // The search hit a limit before it had a result.
 };
 
+// Resource limits for the search of one order.
 struct SearchLimits {
   uint64_t steps_max = 20'000'000;
   size_t memory_bytes_max = size_t{512} << 20;
@@ -20,11 +22,13 @@ struct SearchLimits {
 
 struct Searched {
   Verdict verdict = Verdict::kUndecided;
-  uint64_t steps = 0;  // calls that were tried as the next one
+  uint64_t steps = 0;  // Number of times an operation was tried as the next one.
 };
 
-// Is there one order of an order's calls, each at some moment between its call and its return, in
-// which every answer is right (Herlihy and Wing 1990)? README.md says how it is found.
+// Searches for a linearization of the operations on one order: a sequence in which each operation
+// takes effect between its invocation and its response, and every response matches the model
+// (Herlihy and Wing 1990). Uses the algorithm of Wing and Gong (1993) with Lowe's memoization; see
+// README.md.
 Searched search(const std::vector<Call>& calls, const SearchLimits& limits);
 
 }  // namespace bookstore::history

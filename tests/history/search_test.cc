@@ -1,5 +1,5 @@
-// The search against orders that were really executed one call after the other, and against a
-// search that knows no short cuts.
+// Tests search() against histories of simulated sequential executions and against a brute-force
+// checker.
 #include "tests/history/search.h"
 
 #include <gtest/gtest.h>
@@ -15,7 +15,7 @@ namespace {
 
 using orders::State;
 
-// An order that does one thing at a time.
+// An independent sequential model of one order.
 struct Atomic {
   std::optional<State> state = {};
   bool given_up = false;
@@ -27,7 +27,7 @@ struct Atomic {
            !(given_up && to == State::kCompleted);
   }
 
-  // False: refused.
+  // Applies the operation. Returns false if it is rejected.
   bool take(Op op) {
     if (op == Op::kSubmit && !state) state = State::kAccepted;
     if (op != Op::kCancel) return true;
@@ -48,7 +48,8 @@ Op some_op(base::Random& random) {
   return kOps[random.below(5)];
 }
 
-// Calls that take effect one after the other, each somewhere between its call and its return.
+// Returns a linearizable history: the operations take effect one at a time, each between its
+// invocation and its response.
 std::vector<Call> executed(base::Random& random) {
   const int64_t spread_ns = 1 + static_cast<int64_t>(random.below(8'000));
   const auto some_ns = [&] { return static_cast<int64_t>(random.below(spread_ns)); };
@@ -66,8 +67,8 @@ std::vector<Call> executed(base::Random& random) {
   return calls;
 }
 
-// One read says what no order can have come to after an earlier answer. False: there is no such
-// pair of calls.
+// Changes one read to return a state that is unreachable from an earlier response. Returns false if
+// the history has no suitable pair of operations.
 bool falsify(std::vector<Call>& calls, base::Random& random) {
   std::vector<std::pair<size_t, std::optional<State>>> lies;
   for (const Call& earlier : calls) {
@@ -88,7 +89,7 @@ bool falsify(std::vector<Call>& calls, base::Random& random) {
   return true;
 }
 
-TEST(Search, WhatWasExecutedIsAcceptedAndOneFalseAnswerIsNot) {
+TEST(Search, AcceptsSequentialExecutionAndRejectsCorruptedRead) {
   int falsified = 0;
   for (uint64_t seed = 1; seed <= 3'000; ++seed) {
     base::SeededRandom random(seed);
@@ -101,7 +102,7 @@ TEST(Search, WhatWasExecutedIsAcceptedAndOneFalseAnswerIsNot) {
   EXPECT_GT(falsified, 2'000);
 }
 
-// Every order of the calls, and every move in between.
+// Tries every permutation of the operations and every internal transition between them.
 class AllOrders {
  public:
   explicit AllOrders(std::vector<Call> calls) : calls_(std::move(calls)) {}
@@ -117,7 +118,7 @@ class AllOrders {
       Atomic then = order;
       const bool taken = then.take(calls_[i].op);
       if (!taken && calls_[i].return_ns) continue;
-      // It may have moved on before the answer was written.
+      // The order may have advanced before the response was built.
       for (const Atomic& answered : moved_on(then, done)) {
         const bool right = !calls_[i].return_ns || answered.state == calls_[i].state;
         if (right && possible(answered, done | 1u << i)) return true;
@@ -127,7 +128,7 @@ class AllOrders {
   }
 
  private:
-  // By itself, or by a cancel that nobody has heard of again.
+  // Returns the states reachable by internal transitions or by an indeterminate cancel.
   std::set<Atomic> moved_on(const Atomic& from, uint32_t done) const {
     std::set<Atomic> all = {from};
     for (size_t before = 0; before != all.size();) {
@@ -190,7 +191,7 @@ std::string text_of(const std::vector<Call>& calls) {
   return text;
 }
 
-TEST(Search, AgreesWithTryingEverything) {
+TEST(Search, AgreesWithBruteForce) {
   int possible = 0, impossible = 0;
   for (uint64_t seed = 1; seed <= 15'000; ++seed) {
     base::SeededRandom random(seed);

@@ -1,5 +1,5 @@
-// Every operation of the document, asked of the real platform as a client would: what is answered
-// is what is promised (RunningPlatform's listener says where it is not).
+// Calls the operations in the OpenAPI document on a real platform. TestPlatform::enforce_contract()
+// fails the test for any response that does not match the document.
 #include <gmock/gmock.h>
 
 #include <regex>
@@ -26,7 +26,7 @@ class Answers : public RunningPlatform {
   }
 };
 
-TEST_F(Answers, OfEveryReadAreAsTheDocumentSays) {
+TEST_F(Answers, EveryGetOperationMatchesContract) {
   const json::Value document =
       *json::parse(ask("GET", "/openapi.json").body, {.bytes_max = 1 << 20, .depth_max = 40});
   const std::string body = cli::checkout_body(shopper(), {kPlenty.id, 1});
@@ -46,7 +46,7 @@ TEST_F(Answers, OfEveryReadAreAsTheDocumentSays) {
   EXPECT_GE(asked, 10);
 }
 
-TEST_F(Answers, AllFiguresThatAlertsAskForAreThere) {
+TEST_F(Answers, MetricsUsedByAlertsAreExported) {
   std::string pages = ask("GET", "/metrics").body;
   const auto port = static_cast<uint16_t>(platform().endpoints().grpc.at("executor") +
                                           platform::kMetricsPortOffset);
@@ -60,7 +60,7 @@ TEST_F(Answers, AllFiguresThatAlertsAskForAreThere) {
   EXPECT_GE(asked, 7);
 }
 
-TEST_F(Answers, OfAPurchaseItsCustomerHearsEverythingAndOthersWhatALinkShows) {
+TEST_F(Answers, OrderEndpointsAgreeAndCustomerRoutesRequireToken) {
   const std::string key = new_key();
   const http::Headers with_key = {{"Idempotency-Key", key}};
   EXPECT_EQ(ask("GET", "/v1/checkout", with_key).status, 404);
@@ -72,7 +72,7 @@ TEST_F(Answers, OfAPurchaseItsCustomerHearsEverythingAndOthersWhatALinkShows) {
       {"Authorization", "Bearer " + text_of(bought, "/customer_token")}};
 
   const http::Response events = ask("GET", "/v1/orders/" + id + "/events");
-  EXPECT_THAT(events.body, HasSubstr("\"status\":\"completed\"")) << "the stream ends with it";
+  EXPECT_THAT(events.body, HasSubstr("\"status\":\"completed\"")) << "the stream should end with the final state";
   EXPECT_THAT(events.body, HasSubstr("data: " + ask("GET", "/v1/orders/" + id).body + "\n\n"));
   EXPECT_EQ(text_of(ask("GET", "/v1/checkout", with_key), "/status"), "completed");
 

@@ -1,4 +1,5 @@
-// An operator holds back the charging of accepted orders, through all real processes.
+// End-to-end tests of breaker overrides, with which an operator pauses payments for accepted
+// orders.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -23,22 +24,24 @@ class Breakers : public RunningPlatform {
   static cli::AdminReply say(const std::string& mode) {
     return admin().post("/breakers/payment/execution/" + mode, {}, "").value();
   }
-  // That of the executor that leads now.
+  // Waits up to 30 s until the executor leader's payment breaker satisfies `predicate`.
   static bool payment_breaker_comes_to(const std::function<bool(const json::Value&)>& wanted) {
     for (const auto deadline = within(30'000); !deadline.passed(platform().clock());) {
       const cli::AdminReply shown = admin().get("/breakers").value();
       for (const json::Value& breaker : shown.body.at("items").as_array()) {
-        const bool it = breaker.at("target") == "payment" && breaker.at("work") == "execution";
+        const bool it = breaker.at("target") == "payment" && breaker.at("traffic_class") == "execution";
         if (it && wanted(breaker)) return true;
       }
     }
     return false;
   }
+  // Waits until the payment breaker is forced open and has rejected a call.
   static bool spares_payment() {
     return payment_breaker_comes_to([](const json::Value& it) {
-      return it.at("state") == "forced_open" && it.at("refused") != 0;
+      return it.at("state") == "forced_open" && it.at("rejected") != 0;
     });
   }
+  // Returns the member id of the executor leader, or 0 if there is none.
   static int64_t leader() {
     const cli::AdminReply cluster = admin().get("/cluster").value();
     const json::Value& id = cluster.body.at("leader");
@@ -46,10 +49,10 @@ class Breakers : public RunningPlatform {
   }
 };
 
-TEST_F(Breakers, NobodyIsChargedUntilPaymentIsReleasedWhoeverLeads) {
+TEST_F(Breakers, ForcedOpenBlocksChargesAcrossLeaderChangesAndRestarts) {
   const cli::AdminReply forced = say("forced_open");
   ASSERT_EQ(forced.status, 200) << forced.body;
-  EXPECT_EQ(forced.body.at_pointer("/forced/0/work"), "execution");
+  EXPECT_EQ(forced.body.at_pointer("/forced/0/traffic_class"), "execution");
   const std::string id =
       text_of(shop().checkout(cli::checkout_body(shopper(), {kPlenty.id, 1}), new_key()), "/id");
   ASSERT_TRUE(spares_payment());
@@ -68,7 +71,7 @@ TEST_F(Breakers, NobodyIsChargedUntilPaymentIsReleasedWhoeverLeads) {
   ASSERT_EQ(platform().kill_service(name), absl::OkStatus());
   for (const auto deadline = within(30'000); leader() == 0;)
     ASSERT_FALSE(deadline.passed(platform().clock()));
-  ASSERT_TRUE(spares_payment()) << "the next one has heard it, too";
+  ASSERT_TRUE(spares_payment()) << "the new leader should apply the override";
   EXPECT_EQ(shop().captures(id).value_or(-1), 0);
 
   platform().let_up(name);
@@ -79,7 +82,7 @@ TEST_F(Breakers, NobodyIsChargedUntilPaymentIsReleasedWhoeverLeads) {
   }
   for (const auto deadline = within(30'000); leader() == 0;)
     ASSERT_FALSE(deadline.passed(platform().clock()));
-  ASSERT_TRUE(spares_payment()) << "nobody is left who ran when it was said";
+  ASSERT_TRUE(spares_payment()) << "the override should survive a restart of all members";
   EXPECT_EQ(shop().captures(id).value_or(-1), 0);
 
   const cli::AdminReply released = say("automatic");
@@ -89,7 +92,7 @@ TEST_F(Breakers, NobodyIsChargedUntilPaymentIsReleasedWhoeverLeads) {
   EXPECT_EQ(shop().captures(id).value_or(-1), 1);
 }
 
-TEST_F(Breakers, AHoldIsNotInForceWhileAPaymentThatHangsHasCallsOfOurs) {
+TEST_F(Breakers, OverrideIsUnconfirmedWhileFrozenPaymentHasPendingCalls) {
   ASSERT_EQ(say("forced_open").status, 200);
   const std::string id =
       text_of(shop().checkout(cli::checkout_body(shopper(), {kPlenty.id, 1}), new_key()), "/id");
@@ -98,23 +101,23 @@ TEST_F(Breakers, AHoldIsNotInForceWhileAPaymentThatHangsHasCallsOfOurs) {
   absl::Cleanup thaw = [payment] { kill(payment, SIGCONT); };
   ASSERT_EQ(say("automatic").status, 200);
   ASSERT_TRUE(
-      payment_breaker_comes_to([](const json::Value& it) { return it.at("under_way") != 0; }));
+      payment_breaker_comes_to([](const json::Value& it) { return it.at("in_flight") != 0; }));
   EXPECT_EQ(say("forced_open").status, 202);
   ASSERT_TRUE(
-      payment_breaker_comes_to([](const json::Value& it) { return it.at("under_way") == 0; }));
+      payment_breaker_comes_to([](const json::Value& it) { return it.at("in_flight") == 0; }));
   EXPECT_EQ(say("forced_open").status, 202)
-      << "the call has run out of time, and lies in the socket";
+      << "the call timed out, but payment may still read it from its socket";
   std::move(thaw).Invoke();
   EXPECT_EQ(say("forced_open").status, 200);
   ASSERT_EQ(say("automatic").status, 200);
   EXPECT_EQ(end_of(id), "completed");
 }
 
-TEST_F(Breakers, WhatIsSaidAboutCheckoutsIsNoneOfTheExecutorsBusiness) {
+TEST_F(Breakers, CheckoutOverrideDoesNotAffectExecutor) {
   ASSERT_EQ(admin().post("/breakers/payment/checkout/forced_open", {}, "").value().status, 200);
-  ASSERT_EQ(say("observing").status, 200) << "now the leader has read both words";
-  EXPECT_THAT(json::write(admin().get("/cluster").value().body.at("why")),
-              ::testing::Not(::testing::HasSubstr("switched off")));
+  ASSERT_EQ(say("observing").status, 200) << "the leader should have loaded both overrides";
+  EXPECT_THAT(json::write(admin().get("/cluster").value().body.at("issues")),
+              ::testing::Not(::testing::HasSubstr("breaker override")));
   EXPECT_EQ(say("automatic").status, 200);
   EXPECT_EQ(admin().post("/breakers/payment/checkout/automatic", {}, "").value().status, 200);
 }

@@ -1,4 +1,5 @@
-// A thief tries fifty stolen cards through the real processes; what fraud counted outlives fraud.
+// End-to-end test of a card testing attack with 50 cards. The fraud service's velocity counters
+// must survive a restart.
 #include <gtest/gtest.h>
 
 #include "http/client.h"
@@ -9,7 +10,8 @@ namespace {
 
 class CardTesting : public RunningPlatform {
  protected:
-  // The orchestrator trusts this machine to say who is behind it, as it would a proxy of ours.
+  // Sends a checkout from client IP `address`. The orchestrator trusts X-Forwarded-For from
+  // localhost, as it would from a reverse proxy.
   absl::StatusOr<http::Response> checkout_from(const std::string& address,
                                                const cli::Shopper& shopper) {
     http::Client door("127.0.0.1", platform().endpoints().http_port, platform().clock());
@@ -31,13 +33,13 @@ class CardTesting : public RunningPlatform {
   }
 };
 
-TEST_F(CardTesting, FiftyCardsFromOneAddressEndInRefusalsAlsoAfterARestartAndOthersBuyOn) {
+TEST_F(CardTesting, BlocksAttackerAcrossRestartAndAcceptsOtherShoppers) {
   int refused = 0;
   for (int card = 0; card < 50; ++card) {
     const int status = status_of(checkout_from("203.0.113.66", shopper()));
     refused += status == 422 ? 1 : 0;
     if (card < 12) {
-      EXPECT_EQ(status, 202) << "as many come from an office within a minute";
+      EXPECT_EQ(status, 202) << "this rate is normal for a shared office address";
     }
     if (card >= 15) {
       EXPECT_EQ(status, 422) << "card " << card;
@@ -49,21 +51,21 @@ TEST_F(CardTesting, FiftyCardsFromOneAddressEndInRefusalsAlsoAfterARestartAndOth
   }
   EXPECT_GE(refused, 35);
 
-  // What is counted is written within a moment, and read back by the next fraud process.
+  // Attempts are stored asynchronously. Wait for them, so that the restarted service loads them.
   const base::Deadline deadline = within(20'000);
   while (stored_attempts() < 60 && !deadline.passed(platform().clock())) {
   }
   ASSERT_GE(stored_attempts(), 60);
   ASSERT_TRUE(platform().kill_service("fraud").ok());
   ASSERT_TRUE(platform().wait_ready("fraud").ok());
-  // The orchestrator's breaker may still stand between them: until it lets a call through, orders
-  // are judged by their amount.
+  // The orchestrator's circuit breaker may still be open. Until it allows a call, orders are
+  // decided by the amount-based fallback.
   int status = 0;
   const base::Deadline again = within(30'000);
   while (status != 422 && !again.passed(platform().clock())) {
     status = status_of(checkout_from("203.0.113.67", shopper()));
   }
-  EXPECT_EQ(status, 422) << "the network is remembered";
+  EXPECT_EQ(status, 422) << "the attacker's subnet should still be blocked";
   EXPECT_EQ(status_of(checkout_from("198.51.100.7", shopper())), 202);
 }
 

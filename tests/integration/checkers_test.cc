@@ -1,6 +1,6 @@
-// Two transaction verifications and two fraud detections. One of each is killed, and then frozen,
-// while people buy at a steady rate: they notice nothing. What one fraud detection counts the other
-// counts, too.
+// Runs two instances each of the verification and fraud services. Checks that checkouts continue
+// while one instance of each is killed or frozen, and that the fraud instances share their velocity
+// counters.
 #include <gtest/gtest.h>
 
 #include <condition_variable>
@@ -18,13 +18,15 @@ namespace bookstore::integration {
 namespace {
 
 constexpr int kBuyers = 5;
-constexpr auto kOrderEvery = std::chrono::milliseconds(200);  // each of them
-constexpr base::DurationMs kRequestMs = 2'000;                // the orchestrator's own limit
-// Too dear to be accepted unseen: without any fraud detection a person would have to decide.
+constexpr auto kOrderEvery = std::chrono::milliseconds(200);  // Per buyer.
+constexpr base::DurationMs kRequestMs = 2'000;  // The orchestrator's request deadline.
+// Too expensive for the amount-based fallback: without a fraud score, the order goes to manual
+// review.
 const cli::CheckoutLine kDear{kAlsoPlenty.id, 2};
 constexpr const char* kInstances[] = {"verification-1", "verification-2", "fraud-1", "fraud-2"};
 
-// They buy at a steady rate until this ends. Whoever has to wait does not hold the others up.
+// Places orders at a fixed rate until it is stopped or destroyed. Each buyer has its own thread, so
+// a slow request does not delay the others.
 class Buyers {
  public:
   Buyers(std::function<cli::Shopper()> shopper, std::function<std::string()> key,
@@ -42,14 +44,14 @@ class Buyers {
     for (std::thread& thread : threads_) thread.join();
     threads_.clear();
   }
-  // Until so many more have had their answer.
+  // Waits up to 60 s for `more` additional responses. Returns false on timeout.
   bool answer(size_t more) {
     std::unique_lock lock(mutex_);
     const size_t enough = answers_ + more;
     return changed_.wait_for(lock, std::chrono::seconds(60), [&] { return answers_ >= enough; });
   }
 
-  // After stop().
+  // Call these only after stop().
   const std::vector<std::string>& accepted() const { return accepted_; }
   const std::map<std::string, int>& others() const { return others_; }
   base::DurationMs slowest_ms() const { return slowest_ms_; }
@@ -82,7 +84,7 @@ class Buyers {
   const std::function<cli::Shopper()> shopper_;
   const std::function<std::string()> key_;
   const TestPlatform& platform_;
-  std::mutex mutex_;  // guards what follows but threads_
+  std::mutex mutex_;  // Guards the members below, except threads_.
   std::condition_variable changed_;
   bool stopping_ = false;
   size_t answers_ = 0;
@@ -109,7 +111,7 @@ class TwoCheckers : public RunningPlatform {
     EXPECT_TRUE(rows.ok()) << rows.status();
     return rows.ok() ? *std::move(rows) : postgres::Result();
   }
-  // The sum of a metric over its labels; those that say `label` alone, if it is given.
+  // Returns the sum of a metric over all its series, or only over those that contain `label`.
   static int64_t metric(const std::string& service, const std::string& name,
                         const std::string& label = "") {
     const auto port = static_cast<uint16_t>(platform().endpoints().grpc.at(service) +
@@ -126,7 +128,7 @@ class TwoCheckers : public RunningPlatform {
     }
     return sum;
   }
-  // The instances that each of the newest orders was given to.
+  // Returns the checker instances that handled each of the newest `orders` orders.
   static std::vector<std::set<std::string>> instances_of_newest(int orders) {
     std::vector<std::set<std::string>> found;
     const auto rows =
@@ -154,10 +156,10 @@ class TwoCheckers : public RunningPlatform {
   }
 };
 
-TEST_F(TwoCheckers, PeopleBuyOnWhileOneOfEachIsKilledAndFrozen) {
+TEST_F(TwoCheckers, CheckoutsContinueWhileInstancesAreKilledAndFrozen) {
   Buyers buyers(shopper, new_key, platform());
   EXPECT_TRUE(buyers.answer(50));
-  // As long as all is well an order has one instance of each, and all have work.
+  // Without faults, each order uses one instance of each service, and every instance gets orders.
   const auto all_well = instances_of_newest(40);
   for (const auto& instances : all_well) EXPECT_EQ(instances.size(), 2u);
   EXPECT_EQ(orders_of_each(all_well).size(), std::size(kInstances));
@@ -176,12 +178,12 @@ TEST_F(TwoCheckers, PeopleBuyOnWhileOneOfEachIsKilledAndFrozen) {
   EXPECT_TRUE(buyers.answer(20));
   EXPECT_TRUE(eventually([] {
     return orders_of_each(instances_of_newest(20)).size() == std::size(kInstances);
-  })) << "who was away has work again";
+  })) << "recovered instances should receive orders again";
   buyers.stop();
 
   std::printf("%zu orders accepted, the slowest after %lld ms\n", buyers.accepted().size(),
               static_cast<long long>(buyers.slowest_ms()));
-  // On a busy machine a call may miss its deadline at both: an honest answer then, and a rare one.
+  // On a busy host, a call may occasionally time out on both instances. Allow a few such responses.
   int others = 0;
   for (const auto& [answer, count] : buyers.others()) {
     others += count;
@@ -190,15 +192,15 @@ TEST_F(TwoCheckers, PeopleBuyOnWhileOneOfEachIsKilledAndFrozen) {
   EXPECT_LE(others, 5);
   EXPECT_LE(buyers.slowest_ms(), kRequestMs + 500);
   for (const std::string& id : buyers.accepted()) EXPECT_EQ(end_of(id), "completed") << id;
-  if (!platform().has_suggestions()) return;  // which have to agree
+  if (!platform().has_suggestions()) return;  // Cleanup also needs the suggestions service.
   EXPECT_TRUE(eventually([] {
     return sql("SELECT count(*) AS n FROM orders.cleanup_pending")[0].int64("n") == 0;
-  })) << "whoever was frozen has forgotten its orders, too";
+  })) << "cleanup should also finish on the instances that were frozen";
 }
 
-// Sixteen cards within a minute from where nobody came last week are too many
-// (data/fraud_rules.json): eight at one instance and eight at the other.
-TEST_F(TwoCheckers, WhoSpreadsTriesOverBothIsCountedByBoth) {
+// The fraud rules (data/fraud_rules.json) reject 16 cards within a minute from an address that was
+// not seen in the last week, even if each instance scores only eight of them.
+TEST_F(TwoCheckers, FraudInstancesShareVelocityCounters) {
   const auto try_from = [](const std::string& address) {
     http::Client door("127.0.0.1", platform().endpoints().http_port, platform().clock());
     const auto answer =
@@ -221,14 +223,14 @@ TEST_F(TwoCheckers, WhoSpreadsTriesOverBothIsCountedByBoth) {
   const base::SteadyMs tried_ms = platform().clock().steady_ms();
   EXPECT_TRUE(eventually([&] {
     return counted("fraud-1") == known_1 + kTries && counted("fraud-2") == known_2 + kTries;
-  })) << "each knows of all";
-  std::printf("the last tries were known to both after %lld ms\n",
+  })) << "each instance should count all attempts";
+  std::printf("both instances counted the last attempts after %lld ms\n",
               static_cast<long long>(platform().clock().steady_ms() - tried_ms));
   const int64_t before_1 = rejected("fraud-1"), before_2 = rejected("fraud-2");
   for (int card = 0; card < 20; ++card) EXPECT_EQ(try_from("203.0.113.66"), 422) << card;
   EXPECT_GT(rejected("fraud-1"), before_1);
   EXPECT_GT(rejected("fraud-2"), before_2);
-  EXPECT_EQ(try_from("198.51.100.7"), 202) << "somebody else buys on";
+  EXPECT_EQ(try_from("198.51.100.7"), 202) << "other shoppers should not be blocked";
 }
 
 }  // namespace

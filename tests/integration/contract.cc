@@ -11,7 +11,7 @@ namespace {
 
 using Faults = std::vector<std::string>;
 
-// What the listener adds to every answer by itself, whatever the route (RFC 9110).
+// Headers that the server may add on any route (RFC 9110). They need not be documented.
 const std::set<std::string_view> kCommonHeaders = {"Date",
                                                    "Content-Type",
                                                    "Content-Length",
@@ -26,7 +26,7 @@ const std::set<std::string_view> kCommonHeaders = {"Date",
                                                    "Access-Control-Allow-Origin",
                                                    "Access-Control-Expose-Headers"};
 
-// Words that say something to people alone.
+// JSON Schema annotation keywords, which do not constrain a value.
 const std::set<std::string_view> kNotes = {"description", "example",    "examples", "format",
                                            "default",     "deprecated", "title"};
 
@@ -41,7 +41,8 @@ std::vector<std::string> segments(std::string_view path) {
   return parts;
 }
 
-// Literal segments equal, "{…}" anything; the count of literals, or -1.
+// Matches `path` against a path template, in which "{…}" matches any segment. Returns the number of
+// literal segments, or -1 if they do not match.
 int match(const std::vector<std::string>& pattern, const std::vector<std::string>& path) {
   if (pattern.size() != path.size()) return -1;
   int literals = 0;
@@ -97,10 +98,10 @@ Faults Contract::faults_of(std::string_view method, std::string_view target,
   const std::string where = std::string(method) + " " + std::string(target.substr(0, 80)) + " " +
                             std::to_string(response.status) + ": ";
   const json::Object* operation = find_operation(method, target.substr(0, target.find('?')));
-  if (operation == nullptr) return {where + "the operation is not described"};
+  if (operation == nullptr) return {where + "the operation is not documented"};
   const json::Value* described =
       operation->at("responses").as_object().if_contains(std::to_string(response.status));
-  if (described == nullptr) return {where + "the status is not described"};
+  if (described == nullptr) return {where + "the status is not documented"};
   Faults faults;
   const json::Object& promise = resolve(*described).as_object();
   check_headers(promise, response, faults);
@@ -117,7 +118,7 @@ void Contract::check_headers(const json::Object& described, const http::Response
         headers != nullptr ? headers->as_object().if_contains(name) : nullptr;
     if (header == nullptr) {
       if (!kCommonHeaders.contains(name))
-        faults.push_back("the header " + name + " is not described");
+        faults.push_back("the header " + name + " is not documented");
       continue;
     }
     const json::Value& schema = resolve(*header).at("schema");
@@ -137,16 +138,16 @@ void Contract::check_body(const json::Object& described, const http::Response& r
   const std::string_view whole = response.headers.get("Content-Type");
   const std::string_view type = whole.substr(0, whole.find(';'));
   if (content == nullptr) {
-    if (!response.body.empty()) faults.push_back("a body is not described");
+    if (!response.body.empty()) faults.push_back("a body is not documented");
     return;
   }
   const json::Value* form = content->as_object().if_contains(type);
   if (form == nullptr)
-    return faults.push_back("the type " + std::string(type) + " is not described");
+    return faults.push_back("the type " + std::string(type) + " is not documented");
   if (!type.ends_with("json")) return;
   const auto body =
       json::parse(response.body, {.bytes_max = response.body.size(), .depth_max = 40});
-  if (!body.ok()) return faults.push_back("the body is no JSON");
+  if (!body.ok()) return faults.push_back("the body is not valid JSON");
   if (const json::Value* schema = form->as_object().if_contains("schema")) {
     check(*schema, *body, "", faults);
   }
@@ -154,7 +155,7 @@ void Contract::check_body(const json::Object& described, const http::Response& r
   if (type != "application/problem+json" || codes == nullptr) return;
   const json::Array& known = codes->as_array();
   if (std::find(known.begin(), known.end(), body->at("code")) == known.end()) {
-    faults.push_back("the code " + json::write(body->at("code")) + " is not described here");
+    faults.push_back("the code " + json::write(body->at("code")) + " is not documented for this response");
   }
 }
 
@@ -162,12 +163,12 @@ void Contract::check(const json::Value& given, const json::Value& value, const s
                      Faults& faults) const {
   const json::Value& described = resolve(given);
   if (described.is_bool()) {
-    if (!described.get_bool()) faults.push_back(where + " may not be there");
+    if (!described.get_bool()) faults.push_back(where + " is not allowed");
     return;
   }
   const json::Object& schema = described.as_object();
   const auto wrong = [&](std::string_view word) {
-    faults.push_back((where.empty() ? "/" : where) + " breaks its `" + std::string(word) +
+    faults.push_back((where.empty() ? "/" : where) + " violates `" + std::string(word) +
                      "`: " + json::write(value).substr(0, 120));
   };
   for (const auto& [word, rule] : schema) {
@@ -208,9 +209,9 @@ void Contract::check(const json::Value& given, const json::Value& value, const s
     } else if (word == "allOf") {
       for (const auto& part : rule.as_array()) check(part, value, where, faults);
     } else if (word == "properties" || word == "required" || word == "additionalProperties") {
-      continue;  // together, below
+      continue;  // Handled by check_object() below.
     } else if (!kNotes.contains(word)) {
-      faults.push_back("the schema's word " + std::string(word) + " is not known to this check");
+      faults.push_back("the schema keyword " + std::string(word) + " is not supported by this validator");
     }
   }
   if (value.is_object()) check_object(schema, value.get_object(), where, faults);

@@ -9,14 +9,17 @@
 
 namespace bookstore::integration {
 
-// Whether the answers of a server are those that its OpenAPI document promises: the status, the
-// media type, the headers and every member of the body. Of JSON Schema it knows the words that the
-// document uses and takes any other for a fault, so that none is passed over. Any thread.
+// Validates HTTP responses against an OpenAPI document: status, media type, headers and JSON body.
+// TestPlatform applies it to the responses that the integration tests receive.
+//
+// Supports only the JSON Schema keywords that the document uses. Any other keyword is reported as a
+// violation, so that no constraint is silently ignored. Thread-safe.
 class Contract {
  public:
   explicit Contract(json::Value document) : document_(std::move(document)) {}
 
-  // What differs, one sentence each; empty when the answer is as promised.
+  // Returns one message per violation, or an empty list if `response` matches the document.
+  // `target` is the request path with an optional query string.
   std::vector<std::string> faults_of(std::string_view method, std::string_view target,
                                      const http::Response& response) const;
 

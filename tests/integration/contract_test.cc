@@ -1,4 +1,4 @@
-// The judge of the integration tests' answers is judged itself: it must see what it is there for.
+// Tests the OpenAPI response validator that the integration tests rely on.
 #include "contract.h"
 
 #include <gmock/gmock.h>
@@ -36,7 +36,7 @@ std::vector<std::string> faults(const std::string& body, http::Headers headers =
   return contract().faults_of("GET", "/things/1?x=y", {status, headers, body});
 }
 
-TEST(Contract, WhatIsPromisedPasses) {
+TEST(Contract, AcceptsConformingResponses) {
   EXPECT_THAT(faults(R"({"id":"é1","kind":"a","count":null,"tags":["x"]})",
                      {{"ETag", "\"7\""}, {"Age", "1"}}),
               IsEmpty());
@@ -46,7 +46,7 @@ TEST(Contract, WhatIsPromisedPasses) {
       IsEmpty());
 }
 
-TEST(Contract, EveryDifferenceIsSeen) {
+TEST(Contract, ReportsEachViolation) {
   for (const char* body :
        {R"({})", R"([])", R"({"id":1})", R"({"id":""})", R"({"id":"four"})",
         R"({"id":"1","more":1})", R"({"id":"1","kind":"c"})", R"({"id":"1","count":-1})",
@@ -58,8 +58,8 @@ TEST(Contract, EveryDifferenceIsSeen) {
   EXPECT_THAT(faults(R"({"id":"1"})", {{"Age", "0"}}), ElementsAre(HasSubstr("Age")));
   EXPECT_THAT(faults(R"({"id":"1"})", {{"Server", "x"}}), ElementsAre(HasSubstr("Server")));
   EXPECT_THAT(faults(R"({"code":"other"})", {}, 404), ElementsAre(HasSubstr("other")));
-  EXPECT_THAT(faults("{}", {}, 500), ElementsAre(HasSubstr("status is not described")));
-  EXPECT_THAT(faults("{}", {}, 304), ElementsAre(HasSubstr("a body is not described")));
+  EXPECT_THAT(faults("{}", {}, 500), ElementsAre(HasSubstr("status is not documented")));
+  EXPECT_THAT(faults("{}", {}, 304), ElementsAre(HasSubstr("a body is not documented")));
   EXPECT_THAT(contract().faults_of("POST", "/things/1", {200, {}, ""}),
               ElementsAre(HasSubstr("operation")));
 }

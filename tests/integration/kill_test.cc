@@ -1,6 +1,6 @@
-// kill -9 of a service while shoppers buy: what each of them is told is true, what was accepted is
-// executed once, and when the service is back so is the shop. (The executor has a suite of its own,
-// executor-kill.)
+// Kills a service with SIGKILL under load. Checks that every response is either an accepted order
+// or a retryable error, that accepted orders are executed exactly once, and that checkouts resume
+// after the restart. The executor is covered by the executor-kill suite.
 #include <gtest/gtest.h>
 
 #include <condition_variable>
@@ -17,16 +17,17 @@ namespace {
 constexpr int kShoppers = 4;
 constexpr int kOrdersEach = 25;
 constexpr size_t kBeforeTheKill = 12;
-// On a busy machine a call may miss its deadline without any kill: an honest 503, and a rare one.
+// On a busy host, a call may time out even without a kill. Allow this many unexpected 503s.
 constexpr int kOtherwiseUnavailableMax = kShoppers * kOrdersEach / 5;
 
 struct Victim {
   const char* service;
-  // What a shopper is told besides 202 while it is away.
+  // The response other than 202 that is expected while the service is down.
   const char* refusal;
 };
 
-// What the shoppers heard.
+// Collects the checkout responses of all shoppers. add() and wait_for() are thread-safe; call the
+// accessors after the shoppers have finished.
 class Answers {
  public:
   void add(const absl::StatusOr<http::Response>& answer) {
@@ -46,9 +47,9 @@ class Answers {
     return changed_.wait_for(lock, std::chrono::seconds(60), [&] { return heard_ >= count; });
   }
   const std::vector<std::string>& accepted() const { return accepted_; }
-  // "503 verification_unavailable" → how often.
+  // Counts of the other responses by status and code, e.g. "503 verification_unavailable".
   const std::map<std::string, int>& others() const { return others_; }
-  // Answers that are neither an order nor a promise that trying again may help.
+  // Number of responses that are neither a 202 nor a retryable 503 with Retry-After.
   int dishonest() const { return dishonest_; }
 
  private:
@@ -60,7 +61,7 @@ class Answers {
     return retryable != nullptr && retryable->is_bool() && retryable->get_bool();
   }
 
-  std::mutex mutex_;  // guards what follows
+  std::mutex mutex_;  // Guards the members below.
   std::condition_variable changed_;
   size_t heard_ = 0;
   std::vector<std::string> accepted_;
@@ -78,7 +79,8 @@ class KillOf : public RunningPlatform, public ::testing::WithParamInterface<Vict
       answers.add(shop.checkout(body, new_key()));
     }
   }
-  // The breaker lets a trial through after a while: until then the answer is an honest 503.
+  // Returns true if a new order is accepted within 30 s and completes. Checkouts return 503 until
+  // the circuit breaker allows a probe.
   bool sells_again() {
     const base::Deadline deadline = within(30'000);
     while (!deadline.passed(platform().clock())) {
@@ -91,7 +93,7 @@ class KillOf : public RunningPlatform, public ::testing::WithParamInterface<Vict
   }
 };
 
-TEST_P(KillOf, NobodyIsLiedToAndTheShopComesBack) {
+TEST_P(KillOf, ErrorsAreRetryableAndCheckoutsResume) {
   const Victim victim = GetParam();
   if (victim.service == std::string("suggestions") && !platform().has_suggestions()) {
     GTEST_SKIP() << "no model: BOOKSTORE_MODEL_DIR is not set";
@@ -127,7 +129,8 @@ TEST_P(KillOf, NobodyIsLiedToAndTheShopComesBack) {
 
 class KillOfTheDoor : public RunningPlatform {
  protected:
-  // What a careful client does: the same request with the same key until there is an answer.
+  // Retries one checkout with the same key until it is accepted. Returns the order id, or an error
+  // message after 60 s.
   static std::string buy_once(cli::Shop& shop) {
     const std::string body = cli::checkout_body(shopper(), {kPlenty.id, 1});
     const std::string key = new_key();
@@ -139,11 +142,11 @@ class KillOfTheDoor : public RunningPlatform {
       last = text_of(answer, "/code");
       if (!answer.ok()) platform().wait_ready("orchestrator").IgnoreError();
     }
-    return "no answer but " + last;
+    return "not accepted in time; last error: " + last;
   }
 };
 
-TEST_F(KillOfTheDoor, WhoAsksAgainWithTheSameKeyBuysOnce) {
+TEST_F(KillOfTheDoor, RetryWithSameKeyChargesOnce) {
   constexpr int kEach = 10;
   std::mutex mutex;
   std::condition_variable changed;
@@ -180,9 +183,9 @@ TEST_F(KillOfTheDoor, WhoAsksAgainWithTheSameKeyBuysOnce) {
 INSTANTIATE_TEST_SUITE_P(
     EachService, KillOf,
     ::testing::Values(Victim{"verification", "503 verification_unavailable"},
-                      Victim{"fraud", "nothing else: small orders are accepted by their amount"},
-                      Victim{"suggestions", "nothing else: they never block a sale"},
-                      Victim{"inventory", "nothing else: accepted orders wait for it"},
+                      Victim{"fraud", "none: the fallback accepts small orders"},
+                      Victim{"suggestions", "none: suggestions never block a checkout"},
+                      Victim{"inventory", "none: accepted orders wait for inventory"},
                       Victim{"payment", "503 payment_unavailable"}),
     [](const auto& victim) { return std::string(victim.param.service); });
 

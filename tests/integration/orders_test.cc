@@ -1,5 +1,5 @@
-// Orders over HTTP through all real processes: what a shopper is told, what becomes of the stock,
-// and what the provider says it captured.
+// End-to-end order tests over HTTP. They check the responses, the stock and the payment provider's
+// captures.
 #include <gtest/gtest.h>
 
 #include <thread>
@@ -32,7 +32,7 @@ class Orders : public RunningPlatform {
   std::string body_of(const cli::Shopper& shopper, const TestBook& book, int quantity) {
     return cli::checkout_body(shopper, {book.id, quantity});
   }
-  // The body with one member set: "/card/cvc".
+  // Returns `body` with the field at JSON Pointer `pointer` (e.g. "/card/cvc") set to `value`.
   static std::string with(const std::string& body, const std::string& pointer, json::Value value) {
     json::Value document = json::parse(body).value();
     const size_t slash = pointer.rfind('/');
@@ -42,7 +42,7 @@ class Orders : public RunningPlatform {
   }
 };
 
-TEST_F(Orders, AGoodOneIsCompletedTheStockIsDownAndTheCardChargedOnce) {
+TEST_F(Orders, ValidOrderCompletesReducesStockAndChargesOnce) {
   const int64_t before = stock(kAlsoPlenty);
   const auto answer = checkout(body_of(shopper(), kAlsoPlenty, 2));
   ASSERT_TRUE(answer.ok()) << answer.status();
@@ -54,7 +54,7 @@ TEST_F(Orders, AGoodOneIsCompletedTheStockIsDownAndTheCardChargedOnce) {
   EXPECT_EQ(captures(id), 1);
 }
 
-TEST_F(Orders, CardsOfEveryLengthPayAndTheReceiptShowsFourDigits) {
+TEST_F(Orders, AcceptsEveryCardLengthAndReturnsLastFourDigits) {
   struct Card {
     const char* begins;
     size_t digits;
@@ -78,7 +78,7 @@ TEST_F(Orders, CardsOfEveryLengthPayAndTheReceiptShowsFourDigits) {
   }
 }
 
-TEST_F(Orders, EveryHostsEventsAreInItsTimelineAndTheCheckersForgetIt) {
+TEST_F(Orders, TimelineIsCompleteAndCleanupFinishes) {
   const auto answer = checkout(body_of(shopper(), kAlsoPlenty, 1));
   ASSERT_TRUE(answer.ok()) << answer.status();
   const std::string id = text_of(answer, "/id");
@@ -100,7 +100,7 @@ TEST_F(Orders, EveryHostsEventsAreInItsTimelineAndTheCheckersForgetIt) {
   }
 }
 
-TEST_F(Orders, TheOrderShowsItsPriceAndTheClockOfEveryProcessThatKnewIt) {
+TEST_F(Orders, OrderIncludesTotalAndVectorClock) {
   const auto answer = checkout(body_of(shopper(), kAlsoPlenty, 3));
   ASSERT_TRUE(answer.ok()) << answer.status();
   const std::string id = text_of(answer, "/id");
@@ -113,15 +113,15 @@ TEST_F(Orders, TheOrderShowsItsPriceAndTheClockOfEveryProcessThatKnewIt) {
   }
 }
 
-TEST_F(Orders, WrongFieldsAreRefusedByPointerAndNothingIsHeldOrCharged) {
+TEST_F(Orders, InvalidFieldsAreRejectedWithPointerAndHoldNoStock) {
   const std::string good = body_of(shopper(), kAlsoPlenty, 1);
   const int64_t before = stock(kAlsoPlenty);
   struct Case {
     const char* pointer;
     json::Value value;
     const char* code;
-    const char* wrong;  // pointer of the first error
-    const char* why;    // its code
+    const char* wrong;  // Expected pointer of the first error.
+    const char* why;  // Expected code of the first error.
   };
   const Case cases[] = {
       {"/card/number", "4242424242424241", "card_invalid", "/card/number", "luhn_failed"},
@@ -145,7 +145,7 @@ TEST_F(Orders, WrongFieldsAreRefusedByPointerAndNothingIsHeldOrCharged) {
   EXPECT_EQ(stock(kAlsoPlenty), before);
 }
 
-TEST_F(Orders, AGiftIsPaidHereAndOpenedElsewhere) {
+TEST_F(Orders, SeparateShippingAddressIsAcceptedAndValidated) {
   const std::string good = body_of(shopper(), kAlsoPlenty, 1);
   json::Object gift{{"name", "Rosa Lind"},
                     {"line1", "Rua do Mar 3"},
@@ -162,7 +162,7 @@ TEST_F(Orders, AGiftIsPaidHereAndOpenedElsewhere) {
   EXPECT_EQ(text_of(refused, "/errors/0/pointer"), "/shipping_address/postal_code");
 }
 
-TEST_F(Orders, ABodyThatIsNoCheckoutIsRefusedAtTheDoor) {
+TEST_F(Orders, RejectsMalformedBodyMissingKeyAndWrongTotal) {
   const std::string good = body_of(shopper(), kAlsoPlenty, 1);
   EXPECT_EQ(text_of(checkout("{"), "/code"), "malformed_json");
   const auto no_key = shop().checkout(good, "");
@@ -175,7 +175,7 @@ TEST_F(Orders, ABodyThatIsNoCheckoutIsRefusedAtTheDoor) {
   EXPECT_EQ(text_of(mismatch, "/code"), "total_mismatch");
 }
 
-TEST_F(Orders, ACardThatThePaymentServiceRefusesIsA422) {
+TEST_F(Orders, CardDeclinedAtCheckoutReturns422) {
   cli::Shopper unlucky = shopper();
   unlucky.card_number = "4000000000000127";
   const auto answer = checkout(body_of(unlucky, kAlsoPlenty, 1));
@@ -184,7 +184,7 @@ TEST_F(Orders, ACardThatThePaymentServiceRefusesIsA422) {
   EXPECT_EQ(text_of(answer, "/code"), "card_declined");
 }
 
-TEST_F(Orders, ADeclinedPaymentFailsTheOrderAndGivesTheStockBack) {
+TEST_F(Orders, DeclinedPaymentFailsOrderAndReleasesStock) {
   const int64_t before = stock(kAlsoPlenty);
   cli::Shopper broke = shopper();
   broke.card_number = "4000000000000002";
@@ -197,7 +197,7 @@ TEST_F(Orders, ADeclinedPaymentFailsTheOrderAndGivesTheStockBack) {
   EXPECT_EQ(captures(id), 0);
 }
 
-TEST_F(Orders, AnOrderThatLooksLikeFraudIsDeclinedWithoutSayingWhy) {
+TEST_F(Orders, FraudulentOrderIsDeclinedWithoutRevealingReason) {
   cli::Shopper thief = shopper();
   thief.email = new_key() + "@mailinator.com";
   const auto answer = checkout(cli::checkout_body(thief, {kPlenty.id, 99}, "express"));
@@ -207,7 +207,7 @@ TEST_F(Orders, AnOrderThatLooksLikeFraudIsDeclinedWithoutSayingWhy) {
   EXPECT_EQ(answer->body.find("disposable"), std::string::npos) << answer->body;
 }
 
-TEST_F(Orders, MoreThanTheStockIsRefusedAtOnceAndOneCopyFewerIsSoldUnderTheSameKey) {
+TEST_F(Orders, OutOfStockIsRejectedAndKeyIsReusableForSmallerQuantity) {
   const int64_t before = stock(kFifty);
   const std::string key = new_key();
   const cli::Shopper eager = shopper();
@@ -223,8 +223,8 @@ TEST_F(Orders, MoreThanTheStockIsRefusedAtOnceAndOneCopyFewerIsSoldUnderTheSameK
   EXPECT_EQ(stock(kFifty), before - 1);
 }
 
-// After a decline that came later the shopper takes another card and presses the same button.
-TEST_F(Orders, AnotherCardPaysUnderTheSameKeyAfterADecline) {
+// After a decline during execution, the shopper retries with another card and the same key.
+TEST_F(Orders, KeyIsReusableWithAnotherCardAfterDecline) {
   cli::Shopper ada = shopper();
   const std::string good_card = ada.card_number;
   const std::string key = new_key();
@@ -240,7 +240,7 @@ TEST_F(Orders, AnotherCardPaysUnderTheSameKeyAfterADecline) {
   EXPECT_EQ(end_of(text_of(paid, "/id")), "completed");
 }
 
-TEST_F(Orders, TheSameKeyTwiceIsOneOrderAndTheSameBytes) {
+TEST_F(Orders, RepeatedKeyCreatesOneOrderAndReplaysResponse) {
   const std::string body = body_of(shopper(), kAlsoPlenty, 1);
   const std::string key = new_key();
   const auto first = shop().checkout(body, key);
@@ -253,11 +253,11 @@ TEST_F(Orders, TheSameKeyTwiceIsOneOrderAndTheSameBytes) {
   EXPECT_EQ(end_of(text_of(first, "/id")), "completed");
   const auto third = shop().checkout(body, key);
   ASSERT_TRUE(third.ok()) << third.status();
-  EXPECT_EQ(third->body, first->body) << "also after the order has ended";
+  EXPECT_EQ(third->body, first->body) << "the replay should not change after the order has finished";
   EXPECT_EQ(captures(text_of(first, "/id")), 1);
 }
 
-TEST_F(Orders, AKeyIsForOneRequest) {
+TEST_F(Orders, KeyReuseWithDifferentRequestIsRejected) {
   const cli::Shopper ada = shopper();
   const std::string key = new_key();
   const auto first = shop().checkout(body_of(ada, kAlsoPlenty, 1), key);
@@ -270,7 +270,7 @@ TEST_F(Orders, AKeyIsForOneRequest) {
   EXPECT_EQ(text_of(other, "/code"), "key_reused");
 }
 
-TEST_F(Orders, ARefusalIsReplayedToo) {
+TEST_F(Orders, RejectionIsReplayed) {
   cli::Shopper clumsy = shopper();
   clumsy.card_number = "4242424242424241";
   const std::string body = body_of(clumsy, kAlsoPlenty, 1);
@@ -283,11 +283,11 @@ TEST_F(Orders, ARefusalIsReplayedToo) {
   EXPECT_EQ(second->headers.get("Idempotency-Replayed"), "true");
 }
 
-TEST_F(Orders, OfManyAtOnceExactlyAsManyAreSoldAsThereAre) {
+TEST_F(Orders, ConcurrentOrdersSellExactlyTheAvailableStock) {
   constexpr int kShoppers = 8;
   const int64_t copies = stock(kFew);
   ASSERT_GT(copies, 0);
-  std::vector<std::string> ids(kShoppers);  // empty: it was sold out before the order came
+  std::vector<std::string> ids(kShoppers);  // Empty if rejected as out of stock.
   std::vector<std::thread> threads;
   for (int i = 0; i < kShoppers; ++i) {
     threads.emplace_back([&, i, body = body_of(shopper(), kFew, 1), key = new_key()] {
@@ -309,8 +309,9 @@ TEST_F(Orders, OfManyAtOnceExactlyAsManyAreSoldAsThereAre) {
   EXPECT_EQ(stock(kFew), 0);
 }
 
-// A marked card goes through everything; its number must be nowhere but in the vault, encrypted.
-TEST_F(Orders, ACardNumberIsPrintedAndStoredNowhere) {
+// The card number must not appear in plain text in any log or table. Only the vault stores it,
+// encrypted.
+TEST_F(Orders, CardNumberIsNotLoggedOrStoredInPlainText) {
   const cli::Shopper marked = shopper();
   const auto answer = checkout(body_of(marked, kAlsoPlenty, 1));
   ASSERT_TRUE(answer.ok()) << answer.status();

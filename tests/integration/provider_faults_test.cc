@@ -1,6 +1,6 @@
-// The provider's misbehaviour through all real processes: an order with each scenario card of
-// src/services/payment/README.md, all at once, ends as that page says, and the books agree
-// afterwards.
+// End-to-end test of payment provider faults. Places one order with each scenario card in
+// src/services/payment/README.md, lets them execute concurrently, and checks that each has the
+// documented outcome and that the audit passes.
 #include <gtest/gtest.h>
 
 #include <map>
@@ -18,8 +18,8 @@ struct Story {
   const char* card;
   const char* end;
 };
-// Not here: 06 is silent for two minutes; 13 captures another amount, which the audit must call
-// wrong for ever. src/services/payment/faults_test.cc has both.
+// Two scenarios are covered by src/services/payment/faults_test.cc instead: 06 times out for two
+// minutes, and 13 captures a different amount, which permanently fails the audit.
 constexpr Story kStories[] = {{"4000009901000003", "completed"},
                               {"4000009902000002", "completed"},
                               {"4000009903000001", "completed"},
@@ -36,7 +36,8 @@ constexpr Story kStories[] = {{"4000009901000003", "completed"},
 
 class ProviderFaults : public RunningPlatform {
  protected:
-  // Its timeline, too, says who decided so (TearDownTestSuite).
+  // Aborts an order through the admin API. TearDownTestSuite() also validates the resulting
+  // timeline.
   void give_up(const std::string& id) {
     const platform::Endpoints& endpoints = platform().endpoints();
     auto admin = cli::AdminClient::open(
@@ -52,7 +53,7 @@ class ProviderFaults : public RunningPlatform {
   }
 };
 
-TEST_F(ProviderFaults, EveryScenarioCardEndsAsItsPageSays) {
+TEST_F(ProviderFaults, EveryScenarioCardHasDocumentedOutcome) {
   std::map<std::string, const Story*> placed;
   std::vector<std::string> accepted;
   for (const Story& story : kStories) {

@@ -1,6 +1,6 @@
-// Crowds before a whole platform, with one orchestrator and with two: a thousand requests with one
-// key, the same with an orchestrator or the executors' leader killed meanwhile, more buyers than
-// copies, more connections than one takes. A suite of its own: `./bookstore test --suite races`.
+// High-concurrency tests with one or two orchestrators: 1,000 requests with the same idempotency
+// key (also while an orchestrator or the executor leader is killed), more buyers than copies, and
+// more connections than the server's limit. Run with `./bookstore test --suite races`.
 #include <gtest/gtest.h>
 
 #include <cstdlib>
@@ -22,13 +22,14 @@ constexpr base::DurationMs kAnswerMs = 90'000;
 constexpr base::DurationMs kRestMs = 120'000;
 constexpr int kCrowd = 1'000;
 
-// What a crowd heard in the end and on the way.
+// Collects the final responses and intermediate errors of concurrent clients. record() is
+// thread-safe.
 struct Heard {
-  std::mutex mutex;                     // guards what follows
-  std::map<std::string, int> answers;   // "202", "422 card_declined", "no answer in time, …"
-  std::map<std::string, int> refusals;  // those after which they came again
-  std::set<std::string> bodies;         // of the 202s
-  std::vector<std::string> accepted;    // their ids
+  std::mutex mutex;  // Guards the members below.
+  std::map<std::string, int> answers;  // Final responses, e.g. "202", "422 card_declined".
+  std::map<std::string, int> refusals;  // Errors that were retried.
+  std::set<std::string> bodies;  // Distinct bodies of the 202 responses.
+  std::vector<std::string> accepted;  // Order ids of the 202 responses.
   int replayed = 0;
   int dishonest = 0;
 
@@ -49,7 +50,7 @@ struct Heard {
   std::string to_string() const {
     std::string text;
     for (const auto& [what, count] : answers) text += what + " x" + std::to_string(count) + "; ";
-    text += "after";
+    text += "retried:";
     for (const auto& [what, count] : refusals)
       text += " " + what + " x" + std::to_string(count) + ",";
     return text + " " + std::to_string(replayed) + " replayed";
@@ -62,7 +63,8 @@ class Races : public RunningPlatform {
     std::string body;
     std::string key;
   };
-  // All at once, each at the next orchestrator; `meanwhile` runs when the first has its answer.
+  // Sends all checkouts concurrently, round-robin over the orchestrators, and waits for them. Runs
+  // `meanwhile` right after the clients are released.
   static void rush(
       const std::vector<Buyer>& buyers, Heard& heard,
       const std::function<void()>& meanwhile = [] {}) {
@@ -92,7 +94,7 @@ class Races : public RunningPlatform {
       buyers.push_back({cli::checkout_body(shopper(), {book.id, 1}), new_key()});
     return buyers;
   }
-  // At rest, every invariant holds.
+  // Waits until no order is in flight, then checks that the audit passes.
   static void expect_sound(const std::vector<std::string>& accepted) {
     const absl::Status rest = cli::wait_for_rest(platform().pool(), within(kRestMs));
     ASSERT_TRUE(rest.ok()) << rest;
@@ -100,7 +102,7 @@ class Races : public RunningPlatform {
     ASSERT_TRUE(report.ok()) << report.status();
     EXPECT_TRUE(report->ok()) << report->to_string();
   }
-  // Of the figures of the audit, such as "orders completed".
+  // Returns one of the audit's counts, such as "orders completed", or 0 if it is absent.
   static int64_t figure(const std::string& name) {
     const auto report = cli::audit(platform().pool(), within(30'000));
     EXPECT_TRUE(report.ok()) << report.status();
@@ -128,7 +130,7 @@ class Races : public RunningPlatform {
     const absl::Status killed = platform().kill_service(victim);
     EXPECT_TRUE(killed.ok()) << killed;
   }
-  // Each time at another moment of the order's life.
+  // Kills the process that `pick_victim` returns, at a different stage of the order in each round.
   void one_key_is_one_order_without(const std::function<std::string()>& whom) {
     const bool slice = std::getenv("BOOKSTORE_SLICE") != nullptr;
     for (const int after_ms : slice ? std::vector{15} : std::vector{0, 15, 40, 90}) {
@@ -144,7 +146,7 @@ class Races : public RunningPlatform {
   static void expect_one_order(const Heard& heard, int64_t completed_before,
                                int64_t captures_before) {
     EXPECT_EQ(heard.answers, (std::map<std::string, int>{{"202", kCrowd}}));
-    EXPECT_EQ(heard.bodies.size(), 1u) << "all have the same bytes";
+    EXPECT_EQ(heard.bodies.size(), 1u) << "all responses should be identical";
     EXPECT_GE(heard.replayed, kCrowd - 1);
     EXPECT_EQ(heard.dishonest, 0);
     expect_sound(heard.accepted);
@@ -157,7 +159,7 @@ class Races : public RunningPlatform {
     ASSERT_EQ(*copies, 50);
     Heard heard;
     rush(strangers(500, kFifty), heard, meanwhile);
-    // Some come when the last copy is gone, and hear it at once.
+    // Requests that arrive after the last copy is sold are rejected immediately.
     EXPECT_EQ(heard.answers["202"] + heard.answers["409 out_of_stock"], 500);
     EXPECT_EQ(heard.dishonest, 0);
     expect_sound(heard.accepted);
@@ -188,45 +190,46 @@ class ThreeExecutors : public Races {
   static void SetUpTestSuite() { start_platform({.executors = 3}); }
 };
 
-TEST_F(OneOrchestrator, AThousandRequestsWithOneKeyAreOneOrder) {
+TEST_F(OneOrchestrator, ConcurrentRequestsWithOneKeyCreateOneOrder) {
   one_key_is_one_order();
 }
-TEST_F(TwoOrchestrators, AThousandRequestsWithOneKeyAreOneOrder) {
+TEST_F(TwoOrchestrators, ConcurrentRequestsWithOneKeyCreateOneOrder) {
   one_key_is_one_order();
 }
-TEST_F(OneOrchestrator, AThousandRequestsWithOneKeyAreOneOrderAlsoWhenTheDoorDies) {
+TEST_F(OneOrchestrator, OneKeyCreatesOneOrderWhenOrchestratorIsKilled) {
   one_key_is_one_order_without(door);
 }
-TEST_F(TwoOrchestrators, AThousandRequestsWithOneKeyAreOneOrderAlsoWhenADoorDies) {
+TEST_F(TwoOrchestrators, OneKeyCreatesOneOrderWhenOrchestratorIsKilled) {
   one_key_is_one_order_without(door);
 }
-TEST_F(ThreeExecutors, AThousandRequestsWithOneKeyAreOneOrderAlsoWhenTheLeaderDies) {
+TEST_F(ThreeExecutors, OneKeyCreatesOneOrderWhenLeaderIsKilled) {
   one_key_is_one_order_without(leader);
 }
-TEST_F(ThreeExecutors, OfFiveHundredBuyersOfFiftyCopiesFiftyGetOneAlsoWhenTheLeaderDies) {
+TEST_F(ThreeExecutors, ConcurrentBuyersDoNotOversellWhenLeaderIsKilled) {
   const std::string victim = leader();
   fifty_copies_are_sold_to_fifty([&] { kill_after(300, victim); });
 }
-TEST_F(OneOrchestrator, OfFiveHundredBuyersOfFiftyCopiesFiftyGetOne) {
+TEST_F(OneOrchestrator, ConcurrentBuyersDoNotOversell) {
   fifty_copies_are_sold_to_fifty();
 }
-TEST_F(TwoOrchestrators, OfFiveHundredBuyersOfFiftyCopiesFiftyGetOne) {
+TEST_F(TwoOrchestrators, ConcurrentBuyersDoNotOversell) {
   fifty_copies_are_sold_to_fifty();
 }
 
-// An orchestrator takes 1,024 connections; the others are told to come again, and come in.
-TEST_F(OneOrchestrator, WhoDoesNotFitThroughTheDoorIsToldToComeAgainAndGetsIn) {
+// An orchestrator accepts 1,024 connections. Further clients get a retryable error and succeed on a
+// retry.
+TEST_F(OneOrchestrator, ClientsOverConnectionLimitSucceedOnRetry) {
   Heard heard;
   rush(strangers(1'500, kPlenty), heard);
   EXPECT_EQ(heard.answers, (std::map<std::string, int>{{"202", 1'500}}));
   EXPECT_EQ(heard.dishonest, 0);
-  EXPECT_LE(heard.refusals["503 outcome_unknown"], 75) << "what was let in is seen through";
+  EXPECT_LE(heard.refusals["503 outcome_unknown"], 75) << "admitted requests should rarely time out";
   expect_sound(heard.accepted);
   EXPECT_EQ(std::set(heard.accepted.begin(), heard.accepted.end()).size(), 1'500u);
 }
 
-// Accepted at one orchestrator, waited for and replayed at the other.
-TEST_F(TwoOrchestrators, AnOrderIsKnownAtBothDoors) {
+// Places each order on one orchestrator, then replays and long-polls it on the other.
+TEST_F(TwoOrchestrators, OrderIsVisibleOnBothOrchestrators) {
   cli::Shop other(platform().endpoints(), platform().clock(), 2);
   platform().hold_to_contract(other);
   for (int i = 0; i < 20; ++i) {
@@ -242,8 +245,8 @@ TEST_F(TwoOrchestrators, AnOrderIsKnownAtBothDoors) {
     const base::SteadyMs asked_ms = platform().clock().steady_ms();
     const auto end = other.order(text_of(answer, "/id"), within(10'000));
     ASSERT_TRUE(end.ok()) << end.status();
-    EXPECT_EQ(cli::text_at(*end, "/status"), "completed") << "one wait is enough";
-    EXPECT_LT(platform().clock().steady_ms() - asked_ms, 4'000) << "told, not timed out";
+    EXPECT_EQ(cli::text_at(*end, "/status"), "completed") << "one long poll should be enough";
+    EXPECT_LT(platform().clock().steady_ms() - asked_ms, 4'000) << "the long poll should be notified, not time out";
     EXPECT_TRUE(end->at("vector_clock").as_object().contains("orchestrator-1"));
   }
 }

@@ -1,5 +1,5 @@
-// From orders placed with tokens, over all real processes, to suggestions: in the checkout's
-// answer, on a book's page and for the customer.
+// End-to-end tests of purchase-based suggestions: in the checkout response, in a book's similar
+// books and in a customer's recommendations.
 #include <gtest/gtest.h>
 
 #include <chrono>
@@ -23,7 +23,7 @@ class Recommendations : public RunningPlatform {
                                              platform().clock());
   }
 
-  // One book each time; the token names the customer.
+  // Orders one copy of `book` as the customer of `token`, or as a new customer if it is empty.
   absl::StatusOr<http::Response> buy(const cli::Shopper& shopper, const TestBook& book,
                                      const std::string& token) {
     http::Headers headers = {{"Content-Type", "application/json"}, {"Idempotency-Key", new_key()}};
@@ -36,7 +36,7 @@ class Recommendations : public RunningPlatform {
     if (!token.empty()) headers.set("Authorization", "Bearer " + token);
     return client_->request("GET", path, headers, "", within(20'000));
   }
-  // The entry of `book` in the list at `pointer`, or null.
+  // Returns the entry for `book` in the array at `pointer`, or null.
   static json::Value entry(const absl::StatusOr<http::Response>& response, const char* pointer,
                            const TestBook& book) {
     if (!response.ok()) return nullptr;
@@ -47,7 +47,8 @@ class Recommendations : public RunningPlatform {
     }
     return nullptr;
   }
-  // Until every completed order is counted: the counting hears of them by itself.
+  // Waits up to 30 s until the suggestions service, which processes completed orders
+  // asynchronously, has counted `buyers` buyers of `book`.
   bool wait_counted(const TestBook& book, int64_t buyers) {
     const auto deadline = within(30'000);
     while (!deadline.passed(platform().clock())) {
@@ -62,8 +63,8 @@ class Recommendations : public RunningPlatform {
   std::unique_ptr<http::Client> client_;
 };
 
-TEST_F(Recommendations, WhatSixCustomersBoughtIsSuggestedWithTheirNumberOnEveryWay) {
-  std::string token;  // of the last customer
+TEST_F(Recommendations, CoPurchasesAreSuggestedOnEveryEndpoint) {
+  std::string token;  // Token of the last customer.
   for (int i = 0; i < kCustomers; ++i) {
     const cli::Shopper one = shopper();
     const auto first = buy(one, kPlenty, "");
@@ -78,7 +79,8 @@ TEST_F(Recommendations, WhatSixCustomersBoughtIsSuggestedWithTheirNumberOnEveryW
   }
   ASSERT_TRUE(wait_counted(kPlenty, kCustomers) && wait_counted(kAlsoPlenty, kCustomers));
 
-  // On the page, in the answer of somebody new, for a customer with one of both.
+  // Check the similar books, then the checkout response and the recommendations of a customer who
+  // has only one of the two books.
   const std::string page = std::string("/v1/books/") + kPlenty.id + "/similar?limit=20";
   const json::Value on_page = entry(get(page, ""), "/items", kAlsoPlenty);
   ASSERT_FALSE(on_page.is_null());
@@ -86,7 +88,7 @@ TEST_F(Recommendations, WhatSixCustomersBoughtIsSuggestedWithTheirNumberOnEveryW
   EXPECT_EQ(on_page.at("because").at("book_id"), kPlenty.id);
   EXPECT_EQ(on_page.at("because").at("customers").to_number<int>(), kCustomers);
 
-  // Somebody known, whose answers are made anew: those of unknown carts are kept for seconds.
+  // Use a known customer, because suggestions for anonymous carts are cached for a few seconds.
   const cli::Shopper known = shopper();
   const auto before = buy(known, kFifty, "");
   const auto answer = buy(known, kPlenty, text_of(before, "/customer_token"));
@@ -101,9 +103,9 @@ TEST_F(Recommendations, WhatSixCustomersBoughtIsSuggestedWithTheirNumberOnEveryW
   ASSERT_FALSE(for_me.is_null()) << mine->body;
   EXPECT_EQ(for_me.at("because").at("kind"), "because_you_bought");
   EXPECT_EQ(for_me.at("because").at("book_id"), kPlenty.id) << mine->body;
-  EXPECT_TRUE(entry(mine, "/items", kPlenty).is_null()) << "it is mine";
+  EXPECT_TRUE(entry(mine, "/items", kPlenty).is_null()) << "the customer already has this book";
 
-  // Who has both is shown neither, and what nobody can have is shown to nobody.
+  // Books that the customer has bought and sold-out books are never suggested.
   EXPECT_TRUE(entry(get(page, token), "/items", kAlsoPlenty).is_null());
   const auto theirs = get("/v1/customers/me/recommendations?limit=20", token);
   ASSERT_TRUE(theirs.ok()) << theirs.status();
@@ -113,7 +115,7 @@ TEST_F(Recommendations, WhatSixCustomersBoughtIsSuggestedWithTheirNumberOnEveryW
   EXPECT_TRUE(entry(get(page, ""), "/items", kSoldOut).is_null());
 }
 
-TEST_F(Recommendations, NeedATokenThatIsGood) {
+TEST_F(Recommendations, RequireValidCustomerToken) {
   for (const char* token : {"", "v1.cus_00000000000000000000000000.9999999999.00"}) {
     const auto response = get("/v1/customers/me/recommendations", token);
     ASSERT_TRUE(response.ok()) << response.status();

@@ -1,5 +1,5 @@
-// Orders that a person decides about, through all real processes: nobody is charged before an
-// approval, one decision counts, and an approval outlives the process that took it.
+// End-to-end tests of manual review: no card is charged before approval, only the first decision
+// applies, and an approval survives an orchestrator crash.
 #include <gtest/gtest.h>
 
 #include <thread>
@@ -24,13 +24,14 @@ class Review : public RunningPlatform {
     token_ = token->substr(0, 64);
   }
 
-  // What fraud doubts: a disposable address and more than a hundred euros.
+  // Returns a checkout body that the fraud rules send to review: a disposable e-mail address and a
+  // total above EUR 100.
   std::string doubtful() {
     cli::Shopper stranger = shopper();
     stranger.email = new_key() + "@mailinator.com";
     return cli::checkout_body(stranger, {kAlsoPlenty.id, 4});
   }
-  // The id of an order in review.
+  // Places an order that goes to review and returns its id.
   std::string order_in_review() {
     const auto answer = shop().checkout(doubtful(), new_key());
     EXPECT_EQ(text_of(answer, "/status"), "in_review") << (answer.ok() ? answer->body : "");
@@ -60,13 +61,13 @@ class Review : public RunningPlatform {
   std::string token_;
 };
 
-TEST_F(Review, AnApprovedOrderIsExecutedOnceAndItsFirstAnswerStays) {
+TEST_F(Review, ApprovedOrderExecutesOnceAndReplaysOriginalResponse) {
   const std::string body = doubtful(), key = new_key();
   const auto first = shop().checkout(body, key);
   const std::string id = text_of(first, "/id");
   ASSERT_EQ(text_of(first, "/status"), "in_review") << id;
   EXPECT_EQ(captures(id), 0);
-  EXPECT_EQ(cards_of(id), 1) << "kept for the approval";
+  EXPECT_EQ(cards_of(id), 1) << "the card should stay in the vault during review";
   const auto listed = admin("GET", "?state=in_review");
   ASSERT_TRUE(listed.ok()) << listed.status();
   EXPECT_NE(listed->body.find(id), std::string::npos) << listed->body;
@@ -82,7 +83,7 @@ TEST_F(Review, AnApprovedOrderIsExecutedOnceAndItsFirstAnswerStays) {
   EXPECT_EQ(again->headers.get("Idempotency-Replayed"), "true");
 }
 
-TEST_F(Review, ADeclinedOrderIsNeverChargedAndWhoWaitsForItHearsOfIt) {
+TEST_F(Review, DeclinedOrderIsNotChargedAndWakesLongPoll) {
   const std::string id = order_in_review();
   http::Client client("127.0.0.1", platform().endpoints().http_port, platform().clock());
   platform().hold_to_contract(client);
@@ -105,10 +106,10 @@ TEST_F(Review, ADeclinedOrderIsNeverChargedAndWhoWaitsForItHearsOfIt) {
   payment::VaultSweeper sweeper(platform().pool(), {});
   const auto swept = sweeper.sweep(within(20'000));
   ASSERT_TRUE(swept.ok()) << swept.status();
-  EXPECT_EQ(cards_of(id), 0) << "the card dies with its order";
+  EXPECT_EQ(cards_of(id), 0) << "the sweeper should erase the card of a declined order";
 }
 
-TEST_F(Review, OfTwoDecisionsTheFirstCounts) {
+TEST_F(Review, SecondDecisionIsRejected) {
   const std::string id = order_in_review();
   EXPECT_EQ(admin("POST", "/" + id + "/decline")->status, 200);
   const auto second = admin("POST", "/" + id + "/approve");
@@ -118,7 +119,7 @@ TEST_F(Review, OfTwoDecisionsTheFirstCounts) {
   EXPECT_EQ(state_of(id), "rejected");
 }
 
-TEST_F(Review, WithoutTheTokenNobodyDecides) {
+TEST_F(Review, WrongAdminTokenIsRejected) {
   const std::string id = order_in_review();
   token_ = std::string(64, '0');
   EXPECT_EQ(admin("POST", "/" + id + "/approve")->status, 403);
@@ -126,9 +127,10 @@ TEST_F(Review, WithoutTheTokenNobodyDecides) {
   EXPECT_EQ(state_of(id), "in_review");
 }
 
-// What is left when an orchestrator dies between its approval and its Submit: the row. The others,
-// and itself when it is back, take it over.
-TEST_F(Review, AnApprovalOutlivesTheProcessThatTookIt) {
+// Simulates an orchestrator that crashes after storing an approval and before calling Submit, which
+// leaves only the database row. Any orchestrator, including the restarted one, must recover the
+// order.
+TEST_F(Review, ApprovalSurvivesOrchestratorCrash) {
   const std::string id = order_in_review();
   orders::Store store(platform().pool());
   const auto order = store.read_review({id}, within(10'000));
@@ -155,7 +157,7 @@ TEST_F(Review, AnApprovalOutlivesTheProcessThatTookIt) {
       .lease_ms = 0,
       .submit_bytes = submit.SerializeAsString(),
       .accept_before_ms =
-          base::SystemClock().wall_ms() - 1'000};  // long ago by the time it is taken over
+          base::SystemClock().wall_ms() - 1'000};  // Already expired at recovery.
   const absl::Status killed = platform().kill_service("orchestrator");
   ASSERT_TRUE(killed.ok()) << killed;
   const auto attempt = store.decide_review(approved, within(10'000));

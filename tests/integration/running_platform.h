@@ -14,8 +14,9 @@
 
 namespace bookstore::integration {
 
-// A platform for all tests of a suite, with a shop to buy in. Tests leave the stock of kPlenty and
-// kAlsoPlenty as it comes; each test uses shoppers of its own.
+// Base fixture of the integration tests. Starts one TestPlatform per test suite and creates a shop
+// client per test. Skips the tests if no platform can run. Tests share the platform, so they must
+// use their own shoppers and must not assume a stock level for kPlenty and kAlsoPlenty.
 class RunningPlatform : public ::testing::Test {
  protected:
   static void SetUpTestSuite() { start_platform(1); }
@@ -27,7 +28,8 @@ class RunningPlatform : public ::testing::Test {
     platform_ = std::make_unique<TestPlatform>(std::move(settings));
     started_ = platform_->start();
   }
-  // A sanitizer in a service says what it found on stderr, at the latest when the service ends.
+  // Validates all timelines, stops the platform and fails on any sanitizer report. A sanitizer
+  // writes its report to stderr, at the latest when the service exits.
   static void TearDownTestSuite() {
     if (platform_ == nullptr) return;
     if (started_.ok()) check_all_timelines();
@@ -47,8 +49,8 @@ class RunningPlatform : public ::testing::Test {
     platform_->hold_to_contract(*shop_);
   }
 
-  // Every order that the tests placed: its vector clocks are possible, and in the required order
-  // where nothing is missing (a killed process takes events with it).
+  // Checks that the vector clocks of every order are consistent, and that complete timelines have
+  // the required causal order. A timeline is incomplete if a killed process lost events.
   static void check_all_timelines() {
     std::vector<std::string> ids;
     const auto rows = platform_->pool().query(
@@ -77,7 +79,8 @@ class RunningPlatform : public ::testing::Test {
     return base::Deadline::after(platform_->clock(), duration_ms);
   }
 
-  // "completed", "failed out_of_stock".
+  // Waits up to 60 s until the order is final or needs attention. Returns its status and reason,
+  // e.g. "completed" or "failed out_of_stock", or an error message.
   std::string end_of(const std::string& order_id) {
     const auto order = shop().wait_for_end(order_id, within(60'000));
     if (!order.ok()) return std::string(order.status().message());
@@ -91,11 +94,12 @@ class RunningPlatform : public ::testing::Test {
   std::unique_ptr<cli::Shop> shop_;
 };
 
-// The text of a response's member, or what is wrong with the response.
+// Returns the field at JSON Pointer `pointer` of the response body as text. Returns an error
+// message if the request failed or the body is not JSON.
 inline std::string text_of(const absl::StatusOr<http::Response>& response, const char* pointer) {
   if (!response.ok()) return std::string(response.status().message());
   const auto body = json::parse(response->body);
-  return body.ok() ? cli::text_at(*body, pointer) : "no JSON: " + response->body;
+  return body.ok() ? cli::text_at(*body, pointer) : "invalid JSON: " + response->body;
 }
 
 }  // namespace bookstore::integration

@@ -22,12 +22,13 @@ namespace {
 
 constexpr base::DurationMs kStartMs = 60'000;
 constexpr base::DurationMs kProbeMs = 1'000;
-// A starting process tells nobody when it is ready, so it is asked this often.
+// Interval at which readiness is polled.
 constexpr base::DurationMs kAskEveryMs = 25;
 
 const std::filesystem::path kBinaries = BOOKSTORE_BINARIES;
 
-// Where the tests of the embeddings look, too.
+// Returns the embedding model's folder, or an empty path. Searches the same locations as the
+// embedding tests.
 std::filesystem::path find_model() {
   const std::filesystem::path root = BOOKSTORE_SOURCE_DIR;
   std::vector<std::filesystem::path> folders = {root / ".cache/model", root / "var/model"};
@@ -86,7 +87,7 @@ void TestPlatform::stop() {
 
 absl::Status TestPlatform::start() {
   std::string folder = std::filesystem::temp_directory_path() / "bookstore-integration-XXXXXX";
-  if (mkdtemp(folder.data()) == nullptr) return absl::InternalError("no temporary folder");
+  if (mkdtemp(folder.data()) == nullptr) return absl::InternalError("cannot create a temporary folder");
   state_ = std::make_unique<platform::StateDir>(folder);
   BOOKSTORE_RETURN_IF_ERROR(state_->create());
   BOOKSTORE_RETURN_IF_ERROR(platform::provide_key_file(state_->key_file()));
@@ -167,13 +168,14 @@ absl::Status TestPlatform::start_services() {
   return absl::OkStatus();
 }
 
-// The services reach it by a socket of our own; the test itself goes on by the one that is there.
+// Routes the services' database connections through the fault proxy. The test's own pool continues
+// to use the real socket.
 absl::Status TestPlatform::stand_before_database() {
   network_ = std::make_unique<platform::PlayNetwork>(platform::callers_among(*supervisor_),
                                                      settings_.meddler);
   const std::filesystem::path theirs = postgres::socket_of(endpoints_.database);
   if (theirs.empty())
-    return absl::FailedPreconditionError("the test database is not reached by a socket");
+    return absl::FailedPreconditionError("the test database must use a Unix socket");
   const std::filesystem::path folder = state_->path() / "database";
   std::filesystem::create_directories(folder);
   endpoints_.database = postgres::with_socket_in(endpoints_.database, folder);
@@ -233,24 +235,24 @@ absl::Status TestPlatform::wait_ready(const std::string& service, base::Duration
           client.request("GET", "/readyz", {}, "", deadline.at_most(clock_, kProbeMs));
       if (answer.ok() && answer->status == 200) return absl::OkStatus();
     }
-    // A pause that nothing ends early: the supervisor hears of starts and ends, not of readiness.
+    // Sleep for one interval. The supervisor reports starts and exits, but not readiness.
     supervisor_->wait(
         service, [](const platform::ServiceView&) { return false; },
         deadline.at_most(clock_, kAskEveryMs));
   }
   return absl::DeadlineExceededError(
-      absl::StrCat(service, " is not ready; its last words: ", logs_->last_line(service)));
+      absl::StrCat(service, " is not ready; last log line: ", logs_->last_line(service)));
 }
 
 absl::Status TestPlatform::kill_service(const std::string& service, int signal) {
   const platform::ServiceView before = supervisor_->service(service);
   if (before.pid <= 0 || kill(before.pid, signal) != 0) {
-    return absl::FailedPreconditionError(service + " does not run");
+    return absl::FailedPreconditionError(service + " is not running");
   }
   const bool gone = supervisor_->wait(
       service, [&](const platform::ServiceView& view) { return view.ends > before.ends; },
       base::Deadline::after(clock_, 10'000));
-  return gone ? absl::OkStatus() : absl::DeadlineExceededError(service + " does not end");
+  return gone ? absl::OkStatus() : absl::DeadlineExceededError(service + " did not exit");
 }
 
 std::string TestPlatform::unexpected_ends() const {

@@ -28,7 +28,7 @@
 
 namespace bookstore::integration {
 
-// The books of every test platform: id, price in cents, stock.
+// A book in the test catalogue. Every TestPlatform imports the five books below.
 struct TestBook {
   const char* id;
   int price_minor;
@@ -40,70 +40,76 @@ inline constexpr TestBook kFew{"it_few", 1'499, 3};
 inline constexpr TestBook kFifty{"it_fifty", 1'299, 50};
 inline constexpr TestBook kSoldOut{"it_sold_out", 1'000, 0};
 
-// The real processes of one platform, each as `./bookstore up` starts it, under the real
-// supervisor, on free ports and a database of their own. One thread.
+// Runs a complete platform for a test: the real binaries under the real supervisor, configured as
+// by `./bookstore up`, on free ports and with a private database. Used by the integration, canary,
+// failover, fault and crash point tests. Not thread-safe.
 class TestPlatform {
  public:
-  // Why no platform can be run here (no database, or the binaries are not built); empty: it can.
+  // Returns the reason why a platform cannot run (no database, or binaries not built), or "" if it
+  // can.
   static std::string reason_to_skip();
 
   struct Settings {
     int orchestrators = 1;
-    int checkers = 1;                                           // of each kind
-    std::set<std::string> without;                              // services that are not started
-    std::vector<std::string> environment;                       // NAME=value, of every service
-    std::map<std::string, std::vector<std::string>> arguments;  // more, by service
+    int checkers = 1;  // Instances each of verification and fraud.
+    std::set<std::string> without;  // Services that are not started.
+    std::vector<std::string> environment;  // NAME=value pairs for every service.
+    std::map<std::string, std::vector<std::string>> arguments;  // Extra arguments by service.
     base::DurationMs restart_delay_max_ms = platform::kRestartDelayMaxMs;
-    bool tls = false;  // between the processes
+    bool tls = false;  // Mutual TLS between the processes.
     int executors = 1;
-    // Spoils what the services and the database are told and what they say; null: nobody stands
-    // between them.
+    // If set, traffic to the services and the database is routed through a FaultProxy, and this
+    // function may corrupt it.
     platform::PlayNetwork::Meddler meddler = nullptr;
   };
 
   explicit TestPlatform(int orchestrators = 1)
       : TestPlatform(Settings{.orchestrators = orchestrators}) {}
   explicit TestPlatform(Settings settings);
-  // Stops the processes and removes what they left.
+  // Stops the processes and deletes the state folder.
   ~TestPlatform();
 
-  // From nothing to ready.
+  // Creates the state folder, imports the catalogue, starts the services and waits until they are
+  // ready.
   absl::Status start();
 
   const platform::Endpoints& endpoints() const { return endpoints_; }
-  const std::filesystem::path& folder() const { return state_->path(); }  // once started
+  // Returns the state folder. Valid after start().
+  const std::filesystem::path& folder() const { return state_->path(); }
   const base::Clock& clock() const { return clock_; }
   base::Random& random() { return random_; }
   postgres::Pool& pool() { return database_.pool(); }
-  // False without the model: suggestions are then degraded, as they would be were they down.
+  // Returns false if the suggestions service is not started, because it is excluded or the
+  // embedding model is missing. Responses are then degraded as if the service were down.
   bool has_suggestions() const { return has_suggestions_; }
 
-  // kill -9 (or another signal that ends it), and waits until the process is gone. The supervisor
-  // starts it again after a moment.
+  // Sends `signal`, which must be fatal, and waits up to 10 s for the process to exit. The
+  // supervisor restarts it after a delay.
   absl::Status kill_service(const std::string& service, int signal = SIGKILL);
-  // From its next end on, until let_up(), the service is not started again.
+  // Prevents the supervisor from restarting the service after it exits, until allow_restart().
   void keep_down(const std::string& service);
   void let_up(const std::string& service);
-  // From now on every answer that `client` (a Shop, an http::Client) gets is a failure of the test
-  // unless it is as /openapi.json says. The platform outlives the client.
+  // Validates every later response of `client` (a ShopClient or http::Client) against
+  // /openapi.json, and fails the test on a violation. The platform must outlive the client.
   template <class C>
   void hold_to_contract(C& client) const {
     client.listen([this](const std::string& method, const std::string& target,
                          const http::Response& response) { hold(method, target, response); });
   }
-  // As the supervisor sees it.
+  // Returns the supervisor's status of the service.
   platform::ServiceView view(const std::string& service) const {
     return supervisor_->service(service);
   }
-  // With Settings::meddler.
+  // Returns the fault proxy. Requires Settings::interceptor.
   platform::PlayNetwork& network() { return *network_; }
-  // Until the service runs and says ready.
+  // Waits until the service is running and its /readyz returns 200. Returns DeadlineExceeded after
+  // `within_ms`.
   absl::Status wait_ready(const std::string& service, base::DurationMs within_ms = 30'000);
-  // What every process printed so far, for searching it.
+  // Returns the combined output of all processes so far.
   std::string everything_printed() const;
-  // "payment: killed by signal 11", one line for each service that ended without being asked to.
+  // Returns one line per service that exited unexpectedly, e.g. "payment: killed by signal 11".
   std::string unexpected_ends() const;
-  // Stops the processes; what they printed can still be read.
+  // Stops the processes. Their output remains available.
   void stop();
 
  private:
@@ -123,7 +129,7 @@ class TestPlatform {
   const Settings settings_;
   const base::SystemClock clock_;
   base::SystemRandom random_;
-  mutable std::mutex down_mutex_;  // guards down_, which the supervisor's thread reads
+  mutable std::mutex down_mutex_;  // Guards down_, which the supervisor's thread reads.
   std::set<std::string> down_;
   postgres::TestDatabase database_;
   std::unique_ptr<platform::StateDir> state_;
@@ -133,8 +139,8 @@ class TestPlatform {
   std::unique_ptr<platform::LogBook> logs_;
   std::unique_ptr<platform::Supervisor> supervisor_;
   std::unique_ptr<platform::PlayNetwork> network_;
-  std::optional<Contract> contract_;               // once started
-  std::vector<std::vector<std::string>> started_;  // groups, in their order
+  std::optional<Contract> contract_;  // Set by start().
+  std::vector<std::vector<std::string>> started_;  // Service groups in start order.
 };
 
 }  // namespace bookstore::integration

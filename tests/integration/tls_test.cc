@@ -1,5 +1,5 @@
-// The real processes with certificates: a shop sells, and nobody votes or moves stock who is no
-// executor.
+// End-to-end tests with mutual TLS: checkouts succeed, and only an executor may send Raft messages
+// or call the inventory's two-phase commit methods.
 #include <gtest/gtest.h>
 
 #include "base/random.h"
@@ -38,14 +38,14 @@ class Tls : public RunningPlatform {
   base::SystemRandom random_;
 };
 
-TEST_F(Tls, AShopSells) {
+TEST_F(Tls, OrderCompletes) {
   const auto answer = shop().checkout(cli::checkout_body(shopper(), {kPlenty.id, 1}), new_key());
   ASSERT_TRUE(answer.ok()) << answer.status();
   ASSERT_EQ(answer->status, 202) << answer->body;
   EXPECT_EQ(end_of(text_of(answer, "/id")), "completed");
 }
 
-TEST_F(Tls, AForgedMessageNeitherVotesNorRaisesAFence) {
+TEST_F(Tls, RejectsRaftAndPrepareCallsFromOtherRoles) {
   inventory::PrepareRequest prepare;
   prepare.set_fence(uint64_t{1} << 40);
   executor::DeliverRequest letter;
@@ -63,7 +63,7 @@ TEST_F(Tls, AForgedMessageNeitherVotesNorRaisesAFence) {
       std::make_shared<rpc::Transport>(rpc::Transport::Plaintext::kOnThisMachine);
   EXPECT_FALSE(call(inventory::kPrepare, prepare, "inventory", plaintext).ok());
   EXPECT_FALSE(call(executor::kDeliver, letter, "executor", plaintext).ok());
-  // Had the fence been raised, the executor would not be obeyed any more.
+  // If the forged Prepare had raised the fencing token, inventory would now reject the executor.
   const auto answer = shop().checkout(cli::checkout_body(shopper(), {kPlenty.id, 1}), new_key());
   EXPECT_EQ(end_of(text_of(answer, "/id")), "completed");
 }

@@ -29,7 +29,7 @@ bool knows(const Worker& worker) {
 
 }  // namespace
 
-// A row whose accept_before somebody may still read.
+// Returns true if a later transition can still read the row's accept_before.
 bool Canonical::time_matters(const Row& row) const {
   return row.exists && row.state != orders::State::kReceived &&
          row.state != orders::State::kInReview && row.state != orders::State::kRejected;
@@ -114,10 +114,10 @@ void Canonical::put_row(int order) {
   put(row.form);
 }
 
-// What there is of it, in an order that does not depend on where each is stored.
+// Writes the present elements in sorted order, so the result does not depend on their slots.
 template <class Has, class Put>
 void Canonical::put_sorted(size_t count, Has has, Put put_one) {
-  std::array<std::string, 4> all;  // short: no allocation
+  std::array<std::string, 4> all;  // Short strings, which do not allocate.
   size_t present = 0;
   const size_t start = bytes_.size();
   for (size_t i = 0; i < count; ++i) {
@@ -194,7 +194,7 @@ void Canonical::put_leader(const Leader& leader) {
   }
 }
 
-// A Retire names times; what else is proposed does not.
+// Retire is the only proposal that contains times, so only it needs normalising.
 void Canonical::put_command(uint16_t number) {
   const auto* retire = std::get_if<order_executor::Retire>(&log_.command(number));
   put(retire != nullptr);

@@ -10,12 +10,12 @@
 
 namespace bookstore::models {
 
-// A handful of numbers, without allocation.
+// A vector of at most 48 numbers that does not allocate.
 template <class Number>
 class Few {
  public:
   void push_back(Number number) {
-    BOOKSTORE_CHECK(count_ < numbers_.size(), "more numbers than the model has room for");
+    BOOKSTORE_CHECK(count_ < numbers_.size(), "SmallVector capacity exceeded");
     numbers_[count_++] = number;
   }
   template <class Unwanted>
@@ -37,17 +37,19 @@ class Few {
   size_t count_ = 0;
 };
 
-// The bytes by which two states count as one. They behave alike when they differ only in
-//   absolute time: what is past counts by its order, what is to come by its distance;
-//   log indexes: they are compared with one another only, so their order counts;
-//   attempt numbers: a worker's equals its row's or never will again;
-//   which orchestrator does what, and in which order unordered things are stored;
-//   what nothing can read any more.
+// Encodes a State as canonical bytes, which the Explorer uses to merge equivalent states. Two
+// states have the same encoding if they differ only in:
+// - absolute time: past times are encoded by rank, future times by their distance from now;
+// - log indexes: they are only compared with each other, so they are encoded by rank;
+// - attempt numbers: a worker's attempt either equals its row's or never will again;
+// - the assignment of work to orchestrators, or the storage order of unordered collections;
+// - values that no transition can read any more.
 class Canonical {
  public:
   Canonical(const Scope& scope, const ReplicatedLog& log, const State& state, std::string& bytes)
       : scope_(scope), log_(log), state_(state), bytes_(bytes) {}
 
+  // Appends the encoding to the `bytes` passed to the constructor.
   void write();
 
  private:
@@ -68,7 +70,6 @@ class Canonical {
   template <class Has, class Put>
   void put_sorted(size_t count, Has has, Put put_one);
   void put_worker(const Worker& worker);
-  bool row_lives(const Row& row) const;
   bool time_matters(const Row& row) const;
   bool submit_matters(const LateSubmit& late) const;
 

@@ -11,7 +11,7 @@ bool ended(const Row& row) {
   return orders::terminal(row.state);
 }
 
-// Authorisations that still bind the buyer's money.
+// Returns the number of approved authorisations that are neither captured nor voided.
 int live_authorisations(const ProviderOrder& ledger) {
   int live = 0;
   for (const Effect effect : ledger.authorised) live += effect == Effect::kApproved ? 1 : 0;
@@ -34,7 +34,7 @@ bool no_verdict(Reason reason) {
   }
 }
 
-// It has bought its books, or still may.
+// Returns true if the order has passed validation and is completed or can still complete.
 bool buys(const Row& row) {
   return row.exists && row.state != orders::State::kReceived &&
          row.state != orders::State::kRejected && row.state != orders::State::kFailed &&
@@ -50,7 +50,7 @@ CheckoutModel::CheckoutModel(const Scope& scope)
       shop_(scope_, executor_) {
   const bool calls_fail = scope.lost_calls + scope.silent_calls + scope.payment_crashes > 0;
   BOOKSTORE_CHECK(!scope.prompt || (!scope.stale_leader && !calls_fail && !scope.operators),
-                  "participants cannot be prompt in this scope");
+                  "synchronous_calls excludes stale leaders, call faults and operators");
 }
 
 State CheckoutModel::initial() {
@@ -75,15 +75,15 @@ void CheckoutModel::canonical(const State& state, std::string& bytes) const {
 const char* CheckoutModel::violated(const State& state) const {
   if (state.violated != nullptr) return state.violated;
   const Inventory& stock = state.inventory;
-  if (stock.held < 0 || stock.sold < 0) return "a number of the stock is negative";
-  if (stock.held + stock.sold > scope_.stock) return "more is held and sold than there was";
+  if (stock.held < 0 || stock.sold < 0) return "a stock counter is negative";
+  if (stock.held + stock.sold > scope_.stock) return "held plus sold exceeds the stock";
   int holding = 0;
   int consumed = 0;
   for (const inventory::State row : stock.rows) {
     holding += row == inventory::State::kPrepared ? 1 : 0;
     consumed += row == inventory::State::kCommitted ? 1 : 0;
   }
-  if (holding != stock.held || consumed != stock.sold) return "the stock differs from its rows";
+  if (holding != stock.held || consumed != stock.sold) return "stock counters differ from the rows";
   for (int order = 0; order < scope_.orders; ++order) {
     if (const char* broken = violated_by_order(state, order)) return broken;
   }
@@ -91,7 +91,7 @@ const char* CheckoutModel::violated(const State& state) const {
     if (const char* broken = Shop::contradicted(scope_, state, key)) return broken;
     int purchases = 0;
     for (const Row& row : state.rows) purchases += buys(row) && row.key == key ? 1 : 0;
-    if (purchases > 1) return "one key buys twice";
+    if (purchases > 1) return "one key has two purchases";
   }
   return nullptr;
 }
@@ -107,10 +107,10 @@ const char* CheckoutModel::violated_by_order(const State& state, int order) cons
   if (captured && ledger.voided == Effect::kApproved) return "captured and voided";
   const bool keyed = state.keys[static_cast<size_t>(row.key)] == order;
   if (!keyed && row.state != orders::State::kRejected && row.state != orders::State::kFailed) {
-    return "a key was taken from an order that may buy";
+    return "the key of a live order was reassigned";
   }
   if (row.was_in_review && row.state == orders::State::kRejected && no_verdict(row.reason)) {
-    return "an order that was promised in review was given up";
+    return "a reviewed order was rejected for a technical reason";
   }
   if (row.state == orders::State::kRejected && observed.accepted) {
     return "a rejected order is in the log";
@@ -145,7 +145,7 @@ const char* CheckoutModel::violated_by_order(const State& state, int order) cons
   return nullptr;
 }
 
-bool CheckoutModel::good(const State& state) const {
+bool CheckoutModel::is_goal(const State& state) const {
   for (const Worker& worker : state.workers) {
     if (worker.pc != Pc::kIdle) return false;
   }
@@ -160,7 +160,7 @@ bool CheckoutModel::good(const State& state) const {
     const bool completed = row.state == orders::State::kCompleted;
     if (!waits && live_authorisations(state.provider[at]) != 0) return false;
     if (completed != (state.provider[at].captured == Effect::kApproved)) return false;
-    // Its buyer has been told, or may try the key again.
+    // The client must have received a final response, or be allowed to retry with the key.
     const auto key = static_cast<size_t>(row.key);
     const bool may_try = row.state == orders::State::kRejected && no_verdict(row.reason);
     if (state.keys[key] == order && state.heard[key] == Answer::kNone && !may_try) return false;

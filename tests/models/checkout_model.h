@@ -8,7 +8,9 @@
 
 namespace bookstore::models {
 
-// An order from its claim to its end (docs/protocol.md K to F) as a Model for the Explorer.
+// The Explorer model of an order's lifecycle, from claiming the idempotency key to retirement
+// (docs/protocol.md K to F). It combines Orchestrators, Executor and Participants and defines the
+// invariants. explorer.h describes the interface. Not thread-safe.
 class CheckoutModel {
  public:
   using State = models::State;
@@ -25,7 +27,7 @@ class CheckoutModel {
   }
   void canonical(const State& state, std::string& bytes) const;
   const char* violated(const State& state) const;
-  bool good(const State& state) const;
+  bool is_goal(const State& state) const;
 
  private:
   void all_moves(const State& state, Moves& moves);

@@ -1,4 +1,4 @@
-// The smallest scope, whole, and two mutants: that the models run is a matter for every build.
+// Smoke test for every build: explores one small scope exhaustively and checks two mutants.
 #include "tests/models/checkout_model.h"
 
 #include <gtest/gtest.h>
@@ -17,18 +17,18 @@ Report explore(std::string_view name, Mutant mutant = Mutant::kNone) {
     CheckoutModel model(scope);
     return Explorer(model, {}).run();
   }
-  ADD_FAILURE() << "no scope " << name;
+  ADD_FAILURE() << "unknown scope " << name;
   return {};
 }
 
-TEST(CheckoutModel, TheLastCopyIsSoldOnceAndEverythingEndsWell) {
+TEST(CheckoutModel, LastCopyScopeHasNoViolation) {
   const Report report = explore("last-copy");
   EXPECT_EQ(report.violated, "") << testing::PrintToString(report.trace);
   EXPECT_TRUE(report.complete);
   EXPECT_GT(report.states, 10'000u);
 }
 
-TEST(CheckoutModel, ABrokenRuleIsFoundOnAShortestWay) {
+TEST(CheckoutModel, MutantYieldsShortCounterexample) {
   const Report report = explore("money", Mutant::kPrepareBeforeBegin);
   EXPECT_EQ(report.violated, "an aborted order holds stock");
   ASSERT_FALSE(report.trace.empty());
@@ -36,11 +36,11 @@ TEST(CheckoutModel, ABrokenRuleIsFoundOnAShortestWay) {
   EXPECT_EQ(report.trace.front(), "  orchestrator 0: looks up the key of client (0)");
 }
 
-TEST(CheckoutModel, AnAnswerBeforeTheOutcomeIsFound) {
+TEST(CheckoutModel, DetectsResponseBeforeOutcomeIsDurable) {
   EXPECT_NE(explore("late", Mutant::kAnswerBeforeOutcome).violated, "");
 }
 
-TEST(CheckoutModel, EveryScopeOfAMutantExists) {
+TEST(CheckoutModel, EveryMutantNamesExistingScope) {
   for (const MutantCase& mutant : mutants()) {
     const bool found =
         std::any_of(scenarios().begin(), scenarios().end(),

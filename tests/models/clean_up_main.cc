@@ -1,4 +1,4 @@
-// Explores the clean-up protocol, or shows that each broken rule is found out.
+// Command that model-checks the cleanup protocol, or verifies that each mutant is detected.
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
@@ -13,13 +13,13 @@ namespace {
 
 constexpr char kHelp[] =
     "clean_up_models [--scope NAME] [--slice] [--mutants] [--seconds S]\n"
-    "  Explores every state of the clean-up protocol (docs/adr/0023) in each scope. A broken\n"
-    "  property is printed with a shortest way to it; '!' marks what the world does to us.\n"
-    "  --scope N    one scope\n"
-    "  --slice      without the largest scope\n"
-    "  --mutants    breaks one rule at a time instead; each must be found out\n"
-    "  --seconds S  at most, for each scope (default 600)\n"
-    "  Exit: 0 all well, 1 a property is broken or a mutant not caught, 2 wrong usage\n";
+    "  Explores the state space of the cleanup protocol (docs/adr/0023) in each scope. A\n"
+    "  violation is printed with a shortest counterexample; '!' marks a fault.\n"
+    "  --scope NAME  explore only this scope\n"
+    "  --slice       skip the largest scope\n"
+    "  --mutants     enable one mutant at a time; each must cause a violation\n"
+    "  --seconds S   time limit per scope (default 600)\n"
+    "  Exit: 0 success, 1 violation, limit reached or mutant not caught, 2 usage error\n";
 
 double seconds_max = 600;
 
@@ -31,7 +31,7 @@ Report explore(const CleanUpScope& scope) {
 bool run_scopes(bool slice, const std::string& only) {
   bool well = true;
   std::printf("%-11s %11s %12s %6s %8s %9s  %s\n", "scope", "states", "transitions", "depth",
-              "seconds", "complete", "verdict");
+              "seconds", "complete", "result");
   const auto scopes = clean_up_scopes();
   for (const CleanUpScope& scope : scopes) {
     if (slice && &scope == &scopes.back()) continue;
@@ -40,8 +40,8 @@ bool run_scopes(bool slice, const std::string& only) {
     const bool fine = report.complete && report.violated.empty();
     std::printf("%-11s %11zu %12zu %6zu %8.1f %9s  %s\n", scope.name.data(), report.states,
                 report.transitions, report.depth, report.seconds, report.complete ? "yes" : "no",
-                fine                      ? "every property holds"
-                : report.violated.empty() ? "stopped by a bound"
+                fine                      ? "no violation"
+                : report.violated.empty() ? "limit reached"
                                           : report.violated.c_str());
     for (const std::string& line : report.trace) std::printf("    %s\n", line.c_str());
     std::fflush(stdout);
@@ -53,7 +53,7 @@ bool run_scopes(bool slice, const std::string& only) {
 bool run_mutants() {
   bool all_caught = true;
   std::printf("%-52s %-10s %5s %9s  %s\n", "mutant", "scope", "trace", "states",
-              "property that found it");
+              "violation");
   for (const CleanUpMutantCase& mutant : clean_up_mutants()) {
     for (CleanUpScope scope : clean_up_scopes()) {
       if (scope.name != mutant.scope) continue;

@@ -21,14 +21,14 @@ using State = Model::State;
 constexpr int kTickMs = 1'000;
 constexpr int kTicksMax = 3;
 constexpr int kTombstoneTicks = 2;
-constexpr int kTicksOfWorkMax = 6;  // an Init and two checks, one of them repeated
-// An attempt's sends are numbered by what they are, not by when: fewer states, and the outcome
-// knows them all, which is what matters.
+constexpr int kTicksOfWorkMax = 6;  // One Init and two checks, one of them a duplicate.
+// An attempt numbers its sends by kind and target instead of by time, which reduces the state
+// space. The protocol only requires that the outcome's clock covers all of them.
 constexpr int kOutcomeTick = 2 * CleanUpModel::kServicesMax + 1;
 
 VectorClock decoded(const std::string& bytes) {
   const auto clock = VectorClock::decode(bytes);
-  BOOKSTORE_CHECK(clock.has_value(), "a clock of the model");
+  BOOKSTORE_CHECK(clock.has_value(), "the model produced an undecodable clock");
   return *clock;
 }
 
@@ -53,7 +53,7 @@ void violate(State& state, const char* property) {
   if (state.broken == nullptr) state.broken = property;
 }
 
-// One event at a checker; the ghost counts with it.
+// Records the events of `step` in a checker's history and updates the ghost event count.
 template <class Step>
 void ticks(State& state, Model::Service& service, int index, Step step) {
   History history(host_of(index), decoded(service.clock));
@@ -61,13 +61,13 @@ void ticks(State& state, Model::Service& service, int index, Step step) {
   const VectorClock after = history.clock();
   const auto now = static_cast<uint8_t>(after.at(host_of(index)));
   if (now > service.ticks && service.life.phase == Phase::kSealed && service.ticks > 0) {
-    violate(state, "something happened after the seal's answer");
+    violate(state, "an event occurred after the Seal reply");
   }
   service.ticks = now;
   service.clock = after.encode();
 }
 
-// The coordinator as its answers have made it.
+// Reconstructs the production protocol object by replaying the coordinator's recorded replies.
 CleanUpOrder rebuild(const Model::Coordinator& coordinator, const State& state, int index,
                      int services) {
   CleanUpOrder order("c" + std::to_string(index), decoded(state.outcome_clock),
@@ -95,7 +95,7 @@ State CleanUpModel::initial() const {
   return state;
 }
 
-bool CleanUpModel::good(const State& state) const {
+bool CleanUpModel::is_goal(const State& state) const {
   if (state.outcome_attempt == 0 || state.pending) return false;
   for (int i = 0; i < scope_.services; ++i) {
     if (state.services[i].life.has_state()) return false;
@@ -112,8 +112,8 @@ std::vector<CleanUpModel::Next> CleanUpModel::all_moves(const State& state) cons
   return moves;
 }
 
-// An attempt sends an Init to each checker, a check where that was answered, and decides when it
-// likes: early termination leaves calls under way.
+// An attempt sends Init to each checker, and a check once that Init is acknowledged. It may end at
+// any time, so early termination leaves calls in flight.
 void CleanUpModel::session_moves(const State& state, std::vector<Next>& moves) const {
   for (int a = 0; a < scope_.attempts; ++a) {
     const Session& session = state.sessions[a];
@@ -143,11 +143,11 @@ void CleanUpModel::session_moves(const State& state, std::vector<Next>& moves) c
     moves.push_back({std::move(decided), false, "attempt " + std::to_string(attempt) + " ends"});
     State dead = state;
     dead.sessions[a].phase = Session::kOver;
-    moves.push_back({std::move(dead), true, "attempt " + std::to_string(attempt) + " dies"});
+    moves.push_back({std::move(dead), true, "attempt " + std::to_string(attempt) + " crashes"});
   }
   if (state.outcome_attempt != 0) return;
-  // A lease is longer than a request may take (Runner checks it): nothing of the first attempt is
-  // sent any more, though all that was may still arrive.
+  // A lease outlasts the request deadline (checkout::Runner verifies this), so the first attempt
+  // sends nothing after a takeover. Messages that it already sent may still arrive.
   if (scope_.attempts == 2 && state.attempt == 1 && state.sessions[0].phase == Session::kOver) {
     State next = state;
     next.attempt = 2;
@@ -174,7 +174,7 @@ void CleanUpModel::deliver_check(State& state, const Message& message) const {
         epoch, {message.issued_ms, state.now_ms, any_start ? 0 : service.started_ms,
                 any_age ? 100 * kTickMs : kTickMs + kTickMs / 2});
     if (verdict != OrderLife::Init::kMade) return;
-    if (message.attempt <= service.buried_attempt) violate(state, "a cleared order came to life");
+    if (message.attempt <= service.buried_attempt) violate(state, "a cleared order was recreated");
     service.clock.clear();
     service.running.clear();
     service.ticks = 0;
@@ -191,7 +191,7 @@ void CleanUpModel::deliver_check(State& state, const Message& message) const {
   if (message.attempt != service.life.epoch.attempt) {
     violate(state, "work of another epoch was accepted");
   }
-  if (message.attempt <= service.buried_attempt) violate(state, "work came after the seal");
+  if (message.attempt <= service.buried_attempt) violate(state, "work was accepted after the seal");
   ticks(state, service, index,
         [&](History& history) { history.receive("recv Check", decoded(message.clock)); });
   service.running.push_back(message.attempt);
@@ -248,11 +248,11 @@ void CleanUpModel::deliver_clean_up(State& state, int coordinator, const Message
                                           : CleanUpOrder::Clear::kGone);
     if (verdict == OrderLife::Clear::kConflict && before == Phase::kSealed && !ran &&
         final.at(host_of(index)) >= happened) {
-      violate(state, "a Clear that knew everything was refused");
+      violate(state, "a Clear with a complete clock was rejected");
     }
     if (verdict != OrderLife::Clear::kConflict) {
       if (had_state && (ran || final.at(host_of(index)) < service.ticks)) {
-        violate(state, "cleared before all that happened was known");
+        violate(state, "cleared with a clock that misses events");
       }
       service.buried_attempt = std::max(service.buried_attempt, message.attempt);
     }
@@ -260,10 +260,10 @@ void CleanUpModel::deliver_clean_up(State& state, int coordinator, const Message
   const std::string clock = service.life.phase == Phase::kSealed ? service.clock : std::string();
   if (service.life.phase == Phase::kTombstone) {
     if (before != Phase::kTombstone) {
-      const int life = scope_.mutant == CleanUpMutant::kTombstoneShorterThanAnInit
+      const int lifetime_ticks = scope_.mutant == CleanUpMutant::kTombstoneShorterThanAnInit
                            ? kTombstoneTicks - 1
                            : kTombstoneTicks;
-      service.expires = static_cast<int8_t>(state.tick + life);
+      service.expires = static_cast<int8_t>(state.tick + lifetime_ticks);
     }
     service.clock.clear();
     service.running.clear();
@@ -280,14 +280,15 @@ void CleanUpModel::deliver_clean_up(State& state, int coordinator, const Message
   }
 }
 
-// Requests that arrive without anybody waiting for the answer, at any time; calls that end.
+// Delivers any message in the network (Seal and Clear replies are dropped), or completes a running
+// check.
 void CleanUpModel::network_moves(const State& state, std::vector<Next>& moves) const {
   static constexpr const char* kNames[] = {"Init", "check", "Seal", "Clear"};
   for (const Message& message : state.network) {
     State next = state;
     const bool check = message.kind == Message::kInit || message.kind == Message::kWork;
     if (check) {
-      // One call at a time runs of each message: a second one adds nothing.
+      // At most one call per message runs at a time; a second one would add no new behaviour.
       const auto& running = state.services[message.service].running;
       if (message.kind == Message::kWork &&
           (std::find(running.begin(), running.end(), message.attempt) != running.end() ||
@@ -324,7 +325,7 @@ void CleanUpModel::coordinator_moves(const State& state, std::vector<Next>& move
     const Coordinator& coordinator = state.coordinators[c];
     const std::string who = "orchestrator " + std::to_string(c);
     if (coordinator.phase == Coordinator::kIdle) {
-      // The lease of a living owner may be over, too: it was slow.
+      // The lease of a live but slow owner can also expire, so any other coordinator may claim.
       if (!state.pending || state.owner == c) continue;
       State next = state;
       next.owner = static_cast<int8_t>(c);
@@ -349,7 +350,7 @@ void CleanUpModel::coordinator_moves(const State& state, std::vector<Next>& move
                             sealing ? seal_clock.encode() : coordinator.final_clock};
       if (!sealing && state.final_clock.empty() && state.owner == c) {
         State early = state;
-        violate(early, "a Clear went out before the final clock was durable");
+        violate(early, "a Clear was sent before the final clock was durable");
         moves.push_back({std::move(early), false, who + " clears"});
         continue;
       }
@@ -362,7 +363,7 @@ void CleanUpModel::coordinator_moves(const State& state, std::vector<Next>& move
         State lost = state;
         ++lost.lost;
         send(lost, message);
-        moves.push_back({std::move(lost), true, label + ", and hears nothing"});
+        moves.push_back({std::move(lost), true, label + ", and receives no reply"});
       }
     }
     if (sealing && order.is_final()) {
@@ -371,7 +372,7 @@ void CleanUpModel::coordinator_moves(const State& state, std::vector<Next>& move
         State next = state;
         Coordinator& storing = next.coordinators[c];
         if (durable && state.owner != c) {
-          storing = Coordinator();  // somebody else's by now
+          storing = Coordinator();  // Another coordinator now holds the lease.
         } else {
           if (durable) next.final_clock = final.encode();
           storing.final_clock = final.encode();
@@ -395,7 +396,7 @@ void CleanUpModel::coordinator_moves(const State& state, std::vector<Next>& move
         next.final_clock.clear();
         next.owner = -1;
       }
-      moves.push_back({std::move(next), false, who + " hears of a conflict: seal again"});
+      moves.push_back({std::move(next), false, who + " receives CONFLICT and must seal again"});
     } else if (!sealing && order.is_cleared()) {
       State next = state;
       next.coordinators[c] = Coordinator();
@@ -409,7 +410,7 @@ void CleanUpModel::coordinator_moves(const State& state, std::vector<Next>& move
       ++next.crashes;
       next.coordinators[c] = Coordinator();
       if (state.owner == c) next.owner = -1;
-      moves.push_back({std::move(next), true, who + " dies"});
+      moves.push_back({std::move(next), true, who + " crashes"});
     }
   }
 }
@@ -424,9 +425,9 @@ void CleanUpModel::world_moves(const State& state, std::vector<Next>& moves) con
     service = Service();
     service.buried_attempt = buried;
     service.started_ms = next.now_ms;
-    moves.push_back({std::move(next), true, host_of(s) + " dies and starts again"});
+    moves.push_back({std::move(next), true, host_of(s) + " crashes and restarts"});
   }
-  // Requests have deadlines of two seconds: none lives to see the next minute.
+  // Requests have a two-second deadline, so none is in flight when a tick (a minute) elapses.
   const bool busy =
       std::any_of(std::begin(state.sessions), std::end(state.sessions),
                   [](const Session& session) { return session.phase == Session::kAlive; }) ||
@@ -500,16 +501,16 @@ void CleanUpModel::canonical(const State& state, std::string& bytes) const {
 std::vector<CleanUpScope> clean_up_scopes() {
   return {
       {.name = "epochs",
-       .says = "one checker that dies, two attempts",
+       .says = "one checker that crashes, two attempts",
        .attempts = 2,
        .restarts = 1},
       {.name = "claims",
-       .says = "one checker, two orchestrators that claim, die and hear nothing",
+       .says = "one checker, two orchestrators, a crash and a lost reply",
        .coordinators = 2,
        .crashes = 1,
        .lost_replies = 1},
       {.name = "conflict",
-       .says = "a final clock that forgets a checker, and a checker that dies",
+       .says = "a final clock that omits a checker, and a checker that crashes",
        .coordinators = 2,
        .restarts = 1,
        .damaged_finals = 1},
@@ -520,17 +521,17 @@ std::vector<CleanUpScope> clean_up_scopes() {
 std::vector<CleanUpMutantCase> clean_up_mutants() {
   return {
       {CleanUpMutant::kTickBeforeCompare, "Clear ticks before it compares", "epochs"},
-      {CleanUpMutant::kNoTombstone, "nothing is left of a cleared order", "epochs"},
-      {CleanUpMutant::kNoEpoch, "work is accepted whatever its epoch", "epochs"},
-      {CleanUpMutant::kClearWithoutCompare, "Clear does not compare", "conflict"},
-      {CleanUpMutant::kSealForgetsRunningWork, "a Seal does not wait for what runs", "epochs"},
-      {CleanUpMutant::kTombstoneShorterThanAnInit, "a tombstone goes before an Init is too old",
+      {CleanUpMutant::kNoTombstone, "a cleared order leaves no tombstone", "epochs"},
+      {CleanUpMutant::kNoEpoch, "work of any epoch is accepted", "epochs"},
+      {CleanUpMutant::kClearWithoutCompare, "Clear does not compare clocks", "conflict"},
+      {CleanUpMutant::kSealForgetsRunningWork, "Seal does not wait for running calls", "epochs"},
+      {CleanUpMutant::kTombstoneShorterThanAnInit, "a tombstone expires before an Init does",
        "epochs"},
-      {CleanUpMutant::kInitOfAnyAge, "an Init is never too old", "epochs"},
-      {CleanUpMutant::kInitFromBeforeTheStart, "an Init from before the start is taken", "epochs"},
+      {CleanUpMutant::kInitOfAnyAge, "an Init never expires", "epochs"},
+      {CleanUpMutant::kInitFromBeforeTheStart, "an Init from before the restart is accepted", "epochs"},
       {CleanUpMutant::kRepeatedSealTicks, "a repeated Seal ticks", "epochs"},
       {CleanUpMutant::kClearBeforeTheFinalClockIsDurable,
-       "Clear goes out before the final clock is durable", "epochs"},
+       "Clear is sent before the final clock is durable", "epochs"},
   };
 }
 

@@ -7,12 +7,14 @@
 
 #include "causality/order_lifecycle.h"
 
-// The clean-up protocol (docs/adr/0023) around one order: two attempts that check it, checkers that
-// die, two orchestrators that clean up, a network that loses, repeats, reorders and delays for
-// ever. causality::OrderLife and checkout::CleanUpOrder run as they are; the row, the network and
-// time are by hand.
+// Model of the cleanup protocol (docs/adr/0023) for one order. It has up to two validation
+// attempts, checkers that crash, up to two orchestrators that run the cleanup, and a network that
+// drops, duplicates, reorders and indefinitely delays messages. causality::OrderLifecycle and
+// checkout::CleanupProtocol are the production code; the order row, the network and time are
+// modelled by hand.
 namespace bookstore::models {
 
+// Deliberate protocol errors. Each must cause a violation.
 enum class CleanUpMutant : uint8_t {
   kNone,
   kTickBeforeCompare,
@@ -27,32 +29,35 @@ enum class CleanUpMutant : uint8_t {
   kClearBeforeTheFinalClockIsDurable,
 };
 
+// The size of the model and the number of faults of each kind.
 struct CleanUpScope {
   std::string_view name;
   std::string_view says;
   int services = 1;
   int attempts = 1;
   int coordinators = 1;
-  int restarts = 0;        // of checkers
-  int crashes = 0;         // of coordinators, between any two of their steps
-  int lost_replies = 0;    // of Seal and Clear; requests may be lost without a bound
-  int damaged_finals = 0;  // a final clock that forgets a checker: what CONFLICT is for
+  int restarts = 0;  // Checker restarts.
+  int crashes = 0;  // Coordinator crashes, between any two steps.
+  int lost_replies = 0;  // Lost Seal and Clear replies. Request loss is unbounded.
+  int damaged_finals = 0;  // Final clocks that omit a checker, which must cause CONFLICT.
   CleanUpMutant mutant = CleanUpMutant::kNone;
 };
 
+// Implements the Model interface of explorer.h.
 class CleanUpModel {
  public:
   static constexpr int kServicesMax = 3;
 
+  // One checker.
   struct Service {
     causality::OrderLife life;
-    std::string clock;             // of its history, encoded
-    std::vector<uint8_t> running;  // attempts of calls that have not been answered
-    int8_t expires = 0;            // tick at which the tombstone goes
+    std::string clock;  // The encoded clock of its history.
+    std::vector<uint8_t> running;  // Attempt numbers of the calls in flight.
+    int8_t expires = 0;  // The tick at which the tombstone expires.
     int16_t started_ms = 0;
-    // Ghosts, for the properties alone.
-    uint8_t ticks = 0;           // of the state there is
-    uint8_t buried_attempt = 0;  // sealed or cleared here, whatever was forgotten since
+    // Ghost variables, read only by the invariants.
+    uint8_t ticks = 0;  // Events recorded for the current state.
+    uint8_t buried_attempt = 0;  // Highest attempt sealed or cleared here; survives restarts.
   };
   struct Message {
     enum Kind : uint8_t { kInit, kWork, kSeal, kClear } kind;
@@ -62,29 +67,31 @@ class CleanUpModel {
     std::string clock;
     friend auto operator<=>(const Message&, const Message&) = default;
   };
+  // One validation attempt of an orchestrator.
   struct Session {
     enum Phase : uint8_t { kNone, kAlive, kOver } phase = kNone;
-    uint8_t inits = 0, works = 0;  // sent, a bit a service
-    uint8_t answered = 0;          // Inits
+    uint8_t inits = 0, works = 0;  // Messages sent, one bit per checker.
+    uint8_t answered = 0;  // Acknowledged Inits, one bit per checker.
   };
+  // An orchestrator that runs the cleanup.
   struct Coordinator {
     enum Phase : uint8_t { kIdle, kSealing, kClearing } phase = kIdle;
     bool resumed = false;
-    std::string final_clock;  // durable
-    // Answers so far: 0 none, else 1 + the enumerator of CleanUpOrder.
+    std::string final_clock;  // The final clock as stored or loaded.
+    // Replies so far: 0 for none, otherwise 1 + the CleanupProtocol enumerator.
     uint8_t sealed[kServicesMax] = {}, cleared[kServicesMax] = {};
     std::string sealed_clocks[kServicesMax];
   };
   struct State {
-    int8_t tick = 0;  // a tick is as long as an Init is good for
+    int8_t tick = 0;  // One tick is about the validity period of an Init.
     int16_t now_ms = 0;
     uint8_t attempt = 1;
     uint8_t outcome_attempt = 0;
     std::string outcome_clock;
     bool pending = false;
-    int8_t owner = -1;  // of the lease
+    int8_t owner = -1;  // The coordinator that holds the lease, or -1.
     std::string final_clock;
-    std::vector<Message> network;  // sorted; whatever is there may arrive, again and again
+    std::vector<Message> network;  // Sorted. Each message may be delivered any number of times.
     Session sessions[2];
     Coordinator coordinators[2];
     Service services[kServicesMax];
@@ -99,7 +106,7 @@ class CleanUpModel {
   void successors(const State& state, Emit emit);
   void canonical(const State& state, std::string& bytes) const;
   const char* violated(const State& state) const { return state.broken; }
-  bool good(const State& state) const;
+  bool is_goal(const State& state) const;
 
  private:
   struct Next {
@@ -126,7 +133,9 @@ void CleanUpModel::successors(const State& state, Emit emit) {
   }
 }
 
+// Returns the scopes, the largest one last.
 std::vector<CleanUpScope> clean_up_scopes();
+// A mutant and the name of the scope that must detect it.
 struct CleanUpMutantCase {
   CleanUpMutant mutant;
   std::string_view name;

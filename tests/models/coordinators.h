@@ -5,16 +5,17 @@
 
 namespace bookstore::models {
 
-// Every state that the production coordinator takes, by its fingerprint. Retries are due at once:
-// the model has no use for pauses, since any move may be as late as it likes.
+// Interns the states of the production coordinator (TwoPhaseCommit) by fingerprint, so that a model
+// state stores only a number. Retry delays are zero because the model can already delay any
+// transition arbitrarily. Not thread-safe.
 class Coordinators {
  public:
   Coordinators() { fresh_ = keep(order_executor::TwoPhase(config())); }
 
-  // What a leader starts with.
+  // Returns the number of the initial state, with which each leader starts.
   uint32_t fresh() const { return fresh_; }
 
-  // The coordinator after `change` was done to it.
+  // Applies `change` to a copy of state `coordinator` and returns the number of the result.
   template <class Change>
   uint32_t after(uint32_t coordinator, Change change) {
     order_executor::TwoPhase copy(known_[coordinator]);

@@ -83,7 +83,7 @@ void Executor::send(State& state, int number, const order_executor::Send& list) 
   const auto free = std::find_if(slots.begin(), slots.end(), [](const CallSlot& slot) {
     return slot.status == SlotStatus::kFree;
   });
-  BOOKSTORE_CHECK(free != slots.end(), "more lists under way than the model has room for");
+  BOOKSTORE_CHECK(free != slots.end(), "too many batches in flight; increase kSlots");
   *free = {};
   free->status = SlotStatus::kSent;
   free->participant = static_cast<uint8_t>(list.participant);
@@ -93,11 +93,11 @@ void Executor::send(State& state, int number, const order_executor::Send& list) 
   }
 }
 
-// A deposed leader's proposals never become entries.
+// Queues a proposal. A deposed leader's proposals are dropped because they can never commit.
 void Executor::propose(State& state, int number, const Command& command) {
   Leader& leader = state.leaders[static_cast<size_t>(number)];
   if (leader.status != LeaderStatus::kLeads) return;
-  BOOKSTORE_CHECK(leader.pending_count < kPendingMax, "more proposals than the model has room for");
+  BOOKSTORE_CHECK(leader.pending_count < kPendingMax, "too many proposals; increase kPendingMax");
   leader.pending[leader.pending_count++] = log_.number(command);
   const auto* begin = std::get_if<order_executor::Begin>(&command);
   if (scope_.mutant == Mutant::kPrepareBeforeBegin && begin != nullptr) {
@@ -156,7 +156,7 @@ void Executor::observe(State& state, const ReplicatedLog::Node& node) const {
     if (moved.to == orders::State::kNeedsAttention) {
       const auto* order = node.machine.order(moved.id);
       if (order->park_kind == order_executor::ParkKind::kContradiction) {
-        state.violated = "an order is parked for a contradiction";
+        state.violated = "an order needs attention for a protocol violation";
       }
     }
   }
@@ -224,30 +224,30 @@ void Executor::election_moves(const State& state, Moves& moves) {
     if (status == LeaderStatus::kDeposed) {
       State next = state;
       die(next, leader);
-      moves.add(std::move(next), {"leader", leader, "notices that it is none any more"});
+      moves.add(std::move(next), {"leader", leader, "steps down"});
     }
   }
   if (leading < 0 && next_term >= 0) {
     State next = state;
-    lead(next, next_term, 0);  // no time is proposed before the database has confirmed ours
+    lead(next, next_term, 0);  // A leader proposes no time until the database confirms its clock.
     moves.add(std::move(next), {"leader", next_term, "replays the log and leads"});
   }
   if (leading >= 0 && next_term >= 0) {
     State dead = state;
     die(dead, leading);
-    moves.add_turn(std::move(dead), {"leader", leading, "dies"});
+    moves.add_turn(std::move(dead), {"leader", leading, "crashes"});
     if (scope_.stale_leader) {
       State deposed = state;
       Leader& old = deposed.leaders[static_cast<size_t>(leading)];
       old.status = LeaderStatus::kDeposed;
       old.pending_count = 0;
       old.pending = {};
-      moves.add_turn(std::move(deposed), {"leader", leading, "is cut off and goes on"});
+      moves.add_turn(std::move(deposed), {"leader", leading, "is partitioned and keeps running"});
     }
   }
 }
 
-// What it had sent may still arrive.
+// Stops a leader. The calls that it has sent may still arrive.
 void Executor::die(State& state, int number) {
   Leader& leader = state.leaders[static_cast<size_t>(number)];
   for (const CallSlot& slot : leader.slots) {
@@ -296,7 +296,7 @@ void Executor::add_late(State& state, int number, const CallSlot& slot) {
     known = late;
     return;
   }
-  BOOKSTORE_CHECK(false, "more late calls than the model has room for");
+  BOOKSTORE_CHECK(false, "too many late calls; increase kLateMax");
 }
 
 void Executor::lose_call(State& state, int number, CallSlot& slot) {
@@ -333,22 +333,23 @@ void Executor::call_moves(const State& state, int number, Moves& moves) {
     if (slot.status == SlotStatus::kSent) {
       participants_.arrive(next, number, then);
       if (scope_.prompt && then.status == SlotStatus::kAnswered) take_answers(next, number, then);
-      moves.add(std::move(next), {who, -1, name_of(slot), order, "asked"});
+      moves.add(std::move(next), {who, -1, name_of(slot), order, "received"});
     } else if (slot.status == SlotStatus::kWaiting) {
-      // While a conversation goes on, the answer is `pending`: of interest where it may last.
+      // While a provider job is active, the result is `pending`. That only adds behaviour in scopes
+      // where provider calls can time out.
       if (!Participants::job_active(state, slot.orders) || scope_.silent_calls > 0) {
         participants_.finish(next, number, then);
         if (scope_.prompt) take_answers(next, number, then);
-        moves.add(std::move(next), {who, -1, name_of(slot), order, "judged"});
+        moves.add(std::move(next), {who, -1, name_of(slot), order, "second transaction"});
       }
     } else {
       take_answers(next, number, then);
-      moves.add(std::move(next), {"leader", number, "hears the answer to", order, name_of(slot)});
+      moves.add(std::move(next), {"leader", number, "receives the result for", order, name_of(slot)});
     }
     State lost = state;
     lose_call(lost, number, lost.leaders[static_cast<size_t>(number)].slots[at]);
     moves.add_fault(std::move(lost), Fault::kLostCall,
-                    {"leader", number, "hears nothing of", order, name_of(slot)});
+                    {"leader", number, "receives no result for", order, name_of(slot)});
   }
 }
 
@@ -377,11 +378,11 @@ void Executor::project(State& state, int number, int order) {
   const bool forced =
       scope_.mutant == Mutant::kProjectionLeavesTerminal && judged != orders::Projection::kKnown;
   if (judged == orders::Projection::kIllegal) {
-    state.violated = "a projection met a row that cannot have come there";
+    state.violated = "a projection found a row in an impossible state";
   }
   if (judged == orders::Projection::kApply || forced) {
     if (orders::terminal(row.state) && row.state != moved.state) {
-      state.violated = "a terminal row was left";
+      state.violated = "a row left its terminal state";
     }
     row.state = moved.state;
     row.index = moved.index;
@@ -403,7 +404,7 @@ void Executor::operator_moves(const State& state, int number, Moves& moves) {
     State next = state;
     commit(next, number, log_.number(command), next.now);
     moves.add(std::move(next),
-              {"operator", -1, "has appended for", order, order_executor::command_name(command)});
+              {"operator", -1, "appends an entry for", order, order_executor::command_name(command)});
   };
   for (int order = 0; order < kOrdersMax; ++order) {
     const order_executor::Order* known = machine(state.log).order(order_id(order));
@@ -437,7 +438,7 @@ void Executor::late_moves(const State& state, Moves& moves) {
     slot.orders = late.orders;
     participants_.arrive(next, late.leader, slot);
     moves.add(std::move(next), {late.participant == 0 ? "inventory" : "payment", -1, name_of(slot),
-                                one_of(late.orders), "asked late"});
+                                one_of(late.orders), "received late"});
   }
 }
 

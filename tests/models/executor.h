@@ -10,41 +10,45 @@
 
 namespace bookstore::models {
 
-// The executor: the production machine under a replicated log, and for each leader the production
-// coordinator. By hand: what order_executor/server/node.cc does between them (append, apply, step,
-// send), elections, the projector, and a network that loses, delays and repeats.
+// Models the order executor: the production OrderStateMachine on a replicated log, and a production
+// TwoPhaseCommit for each leader. Modelled by hand are the loop that connects them (append, apply,
+// step and send, as in order_executor/server/node.cc), elections, the projector, and a network that
+// drops, delays and duplicates calls. Not thread-safe.
 class Executor {
  public:
   Executor(const Scope& scope, Words& words, const Participants& participants);
 
-  void start(State& state);  // the first leader leads
+  void start(State& state);  // Makes leader 0 the leader of the initial state.
+  // Adds all executor transitions that are enabled in `state`.
   void moves(const State& state, Moves& moves);
-  // Where participants are prompt: the calls under way, which come before anything else.
-  // False: there is none.
+  // With Scope::synchronous_calls, adds the transitions of the calls in flight, which take priority
+  // over all others. Returns false if there are none or the scope is not synchronous.
   bool prompt_moves(const State& state, Moves& moves);
 
   const order_executor::OrderMachine& machine(uint32_t log) const { return log_.machine(log); }
   const ReplicatedLog& log() const { return log_; }
 
-  // The leader's word on a Submit; empty: it never gives one.
+  // The leader's response to a Submit.
   struct Submitted {
     order_executor::Verdict verdict;
     orders::State known;
     uint16_t index;
   };
+  // Processes a Submit at `leader`. Returns nullopt if that leader never responds.
   std::optional<Submitted> submit(State& state, int leader, int order, int16_t accept_before);
-  // As a read-only request finds it at this leader.
+  // Looks the order up at `leader`, as a read-only request does. Returns nullopt if the leader is
+  // not running or does not have the order.
   std::optional<order_executor::Known> find(const State& state, int leader, int order) const;
 
  private:
   void lead(State& state, int leader, int16_t time);
-  // Changes the coordinator, and does the duties that follow.
+  // Applies `change` to the leader's coordinator, steps it and executes the resulting actions.
   template <class Change>
   void coordinate(State& state, int leader, Change change);
   void take_duties(State& state, int leader, const order_executor::Duties& duties);
   void send(State& state, int leader, const order_executor::Send& list);
   void propose(State& state, int leader, const order_executor::Command& command);
-  // One entry, durable and applied.
+  // Appends one entry, then commits and applies it in the same transition.
   const ReplicatedLog::Node& commit(State& state, int leader, uint16_t command, int16_t time);
   void observe(State& state, const ReplicatedLog::Node& node) const;
   void project(State& state, int leader, int order);

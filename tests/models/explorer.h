@@ -14,18 +14,23 @@
 
 namespace bookstore::models {
 
-// Explores every reachable state of a model, breadth first, so that a counterexample is a shortest
-// one. A Model says
-//   State initial() const;
+// An explicit-state model checker. It explores all reachable states breadth first, so a
+// counterexample is a shortest one. A Model provides:
+//
+//   State initial();
 //   template <class Emit> void successors(const State&, Emit emit);
-//       emit(State next, bool fault, label): every move out of the state, in a fixed order;
-//       `label()` gives the words of a trace. A fault is a move that the world makes against us.
-//   void canonical(const State&, std::string& bytes);   equal bytes: the states behave alike
-//   const char* violated(const State&);                 null, or the name of a broken property
-//   bool good(const State&);                            at rest, with everything as it should be
-// Two answers come out: is there a state that breaks a property, and (when none does and
-// everything was seen) is there a state from which no continuation without further faults ends
-// well. A visited state is kept as 128 bits of hash, its parent, and the edges that leave it.
+//       Calls emit(State next, bool fault, label) for each transition, in a deterministic order.
+//       label() returns the transition's line in a trace.
+//   void canonical(const State&, std::string& bytes);
+//       Appends an encoding that is equal only for equivalent states.
+//   const char* violated(const State&);
+//       Returns a description of the violated invariant, or null.
+//   bool is_goal(const State&);
+//       Returns true if the state is quiescent and correct.
+//
+// The explorer checks safety: no reachable state violates an invariant. If that holds for the whole
+// state space, it checks liveness: every state can reach a goal state without further faults. For a
+// visited state it stores only a 128-bit hash, the parent and the outgoing edges.
 struct Bounds {
   size_t states_max = 50'000'000;
   double seconds_max = 3'600;
@@ -37,13 +42,16 @@ struct Report {
   size_t transitions = 0;
   size_t depth = 0;
   double seconds = 0;
-  bool complete = false;  // every reachable state was seen, and nothing was found
-  std::string violated;   // empty: nothing was found
+  bool complete = false;  // True if the whole state space was explored without a violation.
+  std::string violated;  // The violation found, or empty.
+  // The counterexample, one transition per line. Faults start with "!".
   std::vector<std::string> trace;
 };
 
-inline constexpr const char* kNoGoodEnd = "no continuation ends well";
+// The value of Report::violated for a liveness violation.
+inline constexpr const char* kNoGoodEnd = "no goal state is reachable";
 
+// Explores one model, which must outlive it. Call run() once. Not thread-safe.
 template <class Model>
 class Explorer {
  public:
@@ -76,7 +84,7 @@ class Explorer {
 
   struct Parent {
     uint32_t state = kNone;
-    uint32_t move = 0;  // which of its successors
+    uint32_t move = 0;  // Position among the parent's successors.
   };
 
   double seconds() const {
@@ -88,7 +96,7 @@ class Explorer {
     return expanded_ % 4'096 == 0 && seconds() > bounds_.seconds_max;
   }
 
-  // The number of the state; a new one is checked and queued.
+  // Returns the state's number. A new state is also checked and queued.
   uint32_t see(State state, uint32_t parent, uint32_t move) {
     bytes_.clear();
     model_.canonical(state, bytes_);
@@ -96,7 +104,7 @@ class Explorer {
     const uint32_t number = seen_.insert(bytes_, fresh);
     if (number != fresh) return number;
     parents_.push_back({parent, move});
-    good_.push_back(model_.good(state));
+    good_.push_back(model_.is_goal(state));
     if (const char* violated = model_.violated(state)) {
       report_.violated = violated;
       report_.trace = trace_to(fresh);
@@ -118,7 +126,8 @@ class Explorer {
     });
   }
 
-  // Every state must be able to reach a good one without any further fault.
+  // Checks that every state can reach a goal state without further faults, by a backward search
+  // from the goal states.
   void check_ends() {
     edge_starts_.push_back(edges_.size());
     const size_t count = parents_.size();
@@ -153,7 +162,7 @@ class Explorer {
     report_.trace = trace_to(static_cast<uint32_t>(lost - ends_well.begin()));
   }
 
-  // Plays the moves again, for their words.
+  // Replays the transitions from the initial state to state `number` and returns their labels.
   std::vector<std::string> trace_to(uint32_t number) {
     std::vector<uint32_t> moves;
     for (uint32_t at = number; parents_[at].state != kNone; at = parents_[at].state) {
@@ -169,7 +178,7 @@ class Explorer {
         words.push_back((fault ? "! " : "  ") + label());
         next = std::move(candidate);
       });
-      BOOKSTORE_CHECK(next.has_value(), "successors() does not repeat itself");
+      BOOKSTORE_CHECK(next.has_value(), "successors() is not deterministic");
       state = std::move(*next);
     }
     return words;
@@ -181,11 +190,11 @@ class Explorer {
   std::chrono::steady_clock::time_point started_;
   std::string bytes_;
   SeenStates seen_;
-  std::vector<Parent> parents_;  // by number, in the order of discovery
+  std::vector<Parent> parents_;  // Indexed by state number, in order of discovery.
   std::vector<bool> good_;
   std::vector<State> next_;
   size_t expanded_ = 0;
-  std::vector<size_t> edge_starts_;  // of what leaves each expanded state, without faults
+  std::vector<size_t> edge_starts_;  // Offset of each expanded state's fault-free edges in edges_.
   std::vector<uint32_t> edges_;
 };
 

@@ -1,4 +1,4 @@
-// The explorer itself, on models whose answers are known.
+// Tests the explorer on small models with known results.
 #include "tests/models/explorer.h"
 
 #include <gtest/gtest.h>
@@ -6,15 +6,15 @@
 namespace bookstore::models {
 namespace {
 
-// Two people share a dish of n sweets and a bowl for peelings. Moves: take one; take two; spill.
+// A bowl of n sweets. The transitions are: take one, take two, and spill (a fault, at most once).
 struct Sweets {
   struct State {
     int left = 0;
     int spilled = 0;
   };
   int n = 10;
-  int forbidden = -1;      // a number of sweets that must never be left
-  bool can_stick = false;  // after a spill nothing moves
+  int forbidden = -1;  // Invariant: the remaining count never equals this value.
+  bool can_stick = false;  // If true, a spill causes a deadlock.
 
   State initial() const { return {n, 0}; }
   template <class Emit>
@@ -35,19 +35,19 @@ struct Sweets {
   const char* violated(const State& state) const {
     return state.left == forbidden ? "forbidden number" : nullptr;
   }
-  bool good(const State& state) const { return state.left == 0; }
+  bool is_goal(const State& state) const { return state.left == 0; }
 };
 
-TEST(Explorer, SeesEveryStateOnceAndCountsEveryMove) {
+TEST(Explorer, VisitsEachStateOnceAndCountsTransitions) {
   Sweets sweets;
   const Report report = Explorer(sweets, {}).run();
   EXPECT_TRUE(report.complete);
   EXPECT_EQ(report.violated, "");
-  EXPECT_EQ(report.states, 22u);  // 0..10 left, spilled or not
+  EXPECT_EQ(report.states, 22u);  // 0 to 10 remaining, with or without a spill.
   EXPECT_EQ(report.transitions, 2u * 19 + 11);
 }
 
-TEST(Explorer, ACounterexampleIsAShortestOne) {
+TEST(Explorer, ReturnsShortestCounterexample) {
   Sweets sweets;
   sweets.forbidden = 5;
   const Report report = Explorer(sweets, {}).run();
@@ -57,7 +57,7 @@ TEST(Explorer, ACounterexampleIsAShortestOne) {
   EXPECT_EQ(std::count(report.trace.begin(), report.trace.end(), "  take 2"), 2);
 }
 
-TEST(Explorer, FindsAStateFromWhichNothingEndsWell) {
+TEST(Explorer, DetectsStateThatCannotReachGoal) {
   Sweets sweets;
   sweets.can_stick = true;
   const Report report = Explorer(sweets, {}).run();
@@ -65,17 +65,17 @@ TEST(Explorer, FindsAStateFromWhichNothingEndsWell) {
   EXPECT_EQ(report.trace, std::vector<std::string>{"! spill"});
 }
 
-TEST(Explorer, AWayOutThatNeedsAFaultIsNone) {
+TEST(Explorer, GoalReachableOnlyByFaultIsViolation) {
   Sweets sweets;
   sweets.n = 3;
   struct OnlyBySpilling : Sweets {
-    bool good(const State& state) const { return state.spilled == 1 && state.left == 3; }
+    bool is_goal(const State& state) const { return state.spilled == 1 && state.left == 3; }
   } model;
   model.n = 3;
   EXPECT_EQ(Explorer(model, {}).run().violated, kNoGoodEnd);
 }
 
-TEST(Explorer, SaysThatABoundStoppedIt) {
+TEST(Explorer, ReportsIncompleteAtStateLimit) {
   Sweets sweets;
   sweets.n = 1'000'000;
   const Report report = Explorer(sweets, {.states_max = 1'000}).run();

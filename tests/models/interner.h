@@ -8,12 +8,13 @@
 
 namespace bookstore::models {
 
-// Values by their canonical bytes: equal bytes, one number and one object. A state of the model
-// then holds numbers, however large the production objects behind them are.
+// Assigns one number and one stored object to each distinct canonical encoding. A model state can
+// then hold small numbers instead of large production objects. References to values stay valid for
+// the interner's lifetime. Not thread-safe.
 template <class Value>
 class Interner {
  public:
-  // The number of `bytes`; `make()` gives the value when they are new.
+  // Returns the number for `bytes`. Calls `make()` to create the value if the bytes are new.
   template <class Make>
   uint32_t intern(const std::string& bytes, Make make) {
     const auto [found, fresh] = numbers_.try_emplace(bytes, static_cast<uint32_t>(values_.size()));

@@ -1,4 +1,4 @@
-// Explores the commit protocol, or shows that each broken rule is found out.
+// Command that model-checks the commit protocol, or verifies that each mutant is detected.
 #include <cstdio>
 #include <cstdlib>
 #include <string>
@@ -17,16 +17,14 @@ namespace {
 constexpr char kHelp[] =
     "checkout_models [--scope NAME] [--slice] [--mutants] [--mutant NUMBER] [--seconds S] "
     "[--list]\n"
-    "  Explores every state of the commit protocol (docs/adr/0011) in each scope and prints how\n"
-    "  many there were. A broken property is printed with a shortest way to it; moves of the "
-    "world\n"
-    "  against us are marked with '!'.\n"
-    "  --scope NAME    one scope (--list names them)\n"
-    "  --slice         the scopes that CI explores\n"
-    "  --mutants       breaks one rule at a time instead; each must be found out\n"
-    "  --mutant N      one of them, with its trace\n"
-    "  --seconds S     at most, for each scope (default 600)\n"
-    "  Exit: 0 all well, 1 a property is broken or a mutant not caught, 2 wrong usage\n";
+    "  Explores the state space of the commit protocol (docs/adr/0011) in each scope and prints\n"
+    "  its size. A violation is printed with a shortest counterexample; '!' marks a fault.\n"
+    "  --scope NAME    explore only this scope (--list prints the names)\n"
+    "  --slice         explore only the scopes that run in CI\n"
+    "  --mutants       enable one mutant at a time; each must cause a violation\n"
+    "  --mutant N      run one mutant and print its counterexample\n"
+    "  --seconds S     time limit per scope (default 600)\n"
+    "  Exit: 0 success, 1 violation, limit reached or mutant not caught, 2 usage error\n";
 
 struct Options {
   std::string_view scope;
@@ -48,7 +46,7 @@ Report explore(const Scope& scope, const Options& options) {
 bool run_scopes(const Options& options) {
   bool well = true;
   std::printf("%-11s %11s %12s %6s %8s %9s  %s\n", "scope", "states", "transitions", "depth",
-              "seconds", "complete", "verdict");
+              "seconds", "complete", "result");
   for (const Scenario& scenario : scenarios()) {
     if (!options.scope.empty() && scenario.scope.name != options.scope) continue;
     if (options.slice && !scenario.in_slice) continue;
@@ -57,8 +55,8 @@ bool run_scopes(const Options& options) {
     const bool fine = report.complete && report.violated.empty();
     std::printf("%-11s %11zu %12zu %6zu %8.1f %9s  %s\n", scenario.scope.name.data(), report.states,
                 report.transitions, report.depth, report.seconds, report.complete ? "yes" : "no",
-                fine                      ? "every property holds"
-                : report.violated.empty() ? "stopped by a bound"
+                fine                      ? "no violation"
+                : report.violated.empty() ? "limit reached"
                                           : report.violated.c_str());
     print_trace(report);
     std::fflush(stdout);
@@ -71,13 +69,13 @@ Scope scope_named(std::string_view name) {
   for (const Scenario& scenario : scenarios()) {
     if (scenario.scope.name == name) return scenario.scope;
   }
-  BOOKSTORE_CHECK(false, "no scope ", base::absl_view(name));
+  BOOKSTORE_CHECK(false, "unknown scope ", base::absl_view(name));
 }
 
 bool run_mutants(const Options& options) {
   bool all_caught = true;
   std::printf("%2s  %-52s %-10s %5s %9s  %s\n", "", "mutant", "scope", "trace", "states",
-              "property that found it");
+              "violation");
   int number = 0;
   for (const MutantCase& mutant : mutants()) {
     ++number;
@@ -104,7 +102,7 @@ int list() {
 }
 
 int refuse(std::string_view argument) {
-  std::fprintf(stderr, "checkout_models: %.*s: not understood\n%s",
+  std::fprintf(stderr, "checkout_models: %.*s: invalid argument\n%s",
                static_cast<int>(argument.size()), argument.data(), kHelp);
   return 2;
 }

@@ -8,7 +8,8 @@
 
 namespace bookstore::models {
 
-// The words of a move in a trace; made into text for a counterexample only.
+// Describes a transition in a trace. It is formatted only when a counterexample is printed, as
+// "<actor> <number>: <action> order-<order> (<detail>)"; negative and empty parts are omitted.
 struct Label {
   const char* who = "";
   int number = -1;
@@ -26,7 +27,8 @@ struct Label {
   }
 };
 
-// Takes the moves out of a state, in a fixed order.
+// Receives the transitions that the parts of CheckoutModel generate for one state, enforces the
+// scope's fault limits, and forwards them to the Explorer in the same order.
 class Moves {
  public:
   using Take = std::function<void(State&&, bool, const Label&)>;
@@ -34,16 +36,17 @@ class Moves {
 
   void add(State next, const Label& label) { take_(std::move(next), false, label); }
 
+  // Returns true if the scope's limit allows another fault of this kind.
   bool may(const State& state, Fault fault) const {
     return state.faults[static_cast<size_t>(fault)] < limit(fault);
   }
-  // A move of the world against us; left out where the scope has no more of them.
+  // Adds a fault transition, unless the scope's limit for `fault` is reached.
   void add_fault(State next, Fault fault, const Label& label) {
     if (!may(next, fault)) return;
     if (limit(fault) != 255) ++next.faults[static_cast<size_t>(fault)];
     take_(std::move(next), true, label);
   }
-  // The same for what is bounded otherwise.
+  // Adds a fault transition that has no counter, such as a leader crash, which Scope::terms bounds.
   void add_turn(State next, const Label& label) { take_(std::move(next), true, label); }
 
  private:

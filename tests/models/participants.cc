@@ -37,7 +37,7 @@ ParticipantState state_of(participant::Answer answer) {
     case participant::Answer::kPending:
       return ParticipantState::kPending;
   }
-  BOOKSTORE_CHECK(false, "no such answer");
+  BOOKSTORE_CHECK(false, "unknown participant result");
 }
 
 int work_number(payment::Work work) {
@@ -53,7 +53,7 @@ uint8_t bit(Step step) {
   return static_cast<uint8_t>(1u << static_cast<int>(step));
 }
 
-// The ledger rows that are committed before the provider is called.
+// Returns the steps whose ledger rows are committed before the provider is called, as a bit mask.
 uint8_t intents_of(payment::Work work) {
   if (work == payment::Work::kAuthorise) return bit(Step::kAuthorise);
   if (work == payment::Work::kCapture) return bit(Step::kCapture);
@@ -65,7 +65,7 @@ Outcome outcome_of(Effect effect) {
   return effect == Effect::kApproved ? Outcome::kApproved : Outcome::kDeclined;
 }
 
-// Whether the call can still change the provider's ledger.
+// Returns true if the call can still change the provider's ledger.
 bool matters(const ProviderOrder& ledger, ProviderCall call) {
   switch (call) {
     case ProviderCall::kAuthorise:
@@ -97,13 +97,13 @@ bool Participants::stale(const State& state, int leader, const CallSlot& slot) c
   return false;
 }
 
-// Raises the fence, and watches that no older leader is obeyed once a newer one has called.
+// Raises the fence and checks that no call from an older leader is accepted after a newer one.
 void Participants::obey(State& state, int leader, CallSlot& slot) const {
   const bool inventory = slot.participant == static_cast<uint8_t>(Participant::kInventory);
   uint8_t& fence = inventory ? state.inventory.fence : state.payment.fence;
   uint8_t& newest = inventory ? state.inventory.newest_leader : state.payment.newest_leader;
   fence = std::max(fence, fence_of(scope_, leader));
-  if (leader < newest) state.violated = "a participant obeyed a deposed leader";
+  if (leader < newest) state.violated = "a participant accepted a call from a deposed leader";
   newest = std::max(newest, static_cast<uint8_t>(leader));
 }
 
@@ -300,10 +300,11 @@ std::vector<Participants::Done> Participants::execute(const ProviderOrder& befor
     case ProviderCall::kLookCapture:
       return {{before, outcome_of(before.captured)}};
   }
-  BOOKSTORE_CHECK(false, "no such call");
+  BOOKSTORE_CHECK(false, "unknown provider call");
 }
 
-// The facts go to the ledger rows that were written before the call; an answer is never changed.
+// Completes a job. Its results are stored only in ledger rows that were written before the call,
+// and never overwrite an earlier result.
 void Participants::end(PaymentRow& row, int work, const Talk& talk) const {
   row.jobs[static_cast<size_t>(work)] = {};
   for (const StepFact& fact : talk.facts) {
@@ -360,8 +361,8 @@ void Participants::conversation_moves(const State& state, int order, int work, M
   if (!now.wants) {
     State next = state;
     end(next.payment.rows[at], work, now);
-    moves.add(std::move(next), {"payment", -1, "writes down what the provider said of", order,
-                                now.facts.empty() ? "nothing" : ""});
+    moves.add(std::move(next), {"payment", -1, "records the provider's results for", order,
+                                now.facts.empty() ? "none" : ""});
     return;
   }
   const auto hear = [&](State& next, uint8_t answer) {
@@ -382,7 +383,7 @@ void Participants::conversation_moves(const State& state, int order, int work, M
   hear(next, kNoAnswer);
   moves.add_fault(
       std::move(next), Fault::kSilentCall,
-      {"provider", -1, "is silent about", order, kCallNames[static_cast<size_t>(*now.wants)]});
+      {"provider", -1, "times out on", order, kCallNames[static_cast<size_t>(*now.wants)]});
 }
 
 void Participants::late_moves(const State& state, int order, Moves& moves) const {

@@ -6,23 +6,25 @@
 
 namespace bookstore::models {
 
-// Inventory and payment: the production tables (inventory/participant.h, inventory/stock.h,
-// payment/participant.h, payment/provider_steps.h) on rows that a transaction moves at once. What
-// is written here by hand is the transactions around them, as inventory/store.cc and
-// payment/payments.cc have them, and the provider, as payment/sandbox.cc has it.
+// Models inventory and payment. The production decision logic (inventory/participant.h,
+// inventory/stock.h, payment/participant.h, payment/provider_steps.h) runs on rows that each
+// transaction updates atomically. Modelled by hand are the transactions (after inventory/store.cc
+// and payment/payments.cc) and the provider (after payment/sandbox.cc).
 class Participants {
  public:
   Participants(const Scope& scope, Words& words) : scope_(scope), words_(words) {}
 
-  // A list arrives at its participant. The slot says afterwards whether it is answered.
+  // Delivers a batch to its participant. Afterwards the slot is kResponded, or kWaiting if payment
+  // is waiting for the provider.
   void arrive(State& state, int leader, CallSlot& slot) const;
-  // Payment's second transaction: with what the provider has said until now.
+  // Runs payment's second transaction, using the provider results recorded so far.
   void finish(State& state, int leader, CallSlot& slot) const;
-  // Provider calls and conversations that end, silences, crashes, late effects.
+  // Adds the transitions for provider calls, job completions, timeouts, crashes and late effects.
   void moves(const State& state, Moves& moves) const;
 
+  // Returns true if any order in the bit mask `orders` has an active provider job.
   static bool job_active(const State& state, unsigned orders);
-  // The late calls that can still change the provider's ledger: a bit each.
+  // Returns the late calls that can still change the provider's ledger, one bit per ProviderCall.
   static uint8_t late_effects(const ProviderOrder& ledger);
 
  private:
@@ -41,13 +43,15 @@ class Participants {
     ProviderOrder after;
     payment::Outcome outcome;
   };
+  // Returns every possible outcome of `call` at the provider. `key` is the index of the provider
+  // key.
   std::vector<Done> execute(const ProviderOrder& before, ProviderCall call, int key) const;
 
   const Scope& scope_;
   Words& words_;
 };
 
-// Term of the n-th leader, which is its fence.
+// Returns the fencing token of leader number `leader`, which is its term.
 inline uint8_t fence_of(const Scope& scope, int leader) {
   return scope.mutant == Mutant::kTermUsedTwice ? 1 : static_cast<uint8_t>(leader + 1);
 }

@@ -14,14 +14,14 @@ using payment::ProviderAnswer;
 
 const base::Money kAmount{"EUR", 500};
 
-// Gives the recorded answers, one a call, and notes the first call that has none.
+// Returns the recorded responses in order and records the first call that has none.
 class RecordedProvider : public payment::Provider {
  public:
   explicit RecordedProvider(const Job& job) : job_(job) {}
 
   absl::StatusOr<payment::TokeniseAnswer> tokenise(const payment::Card&, std::string_view,
                                                    base::Deadline) override {
-    return absl::UnimplementedError("not a part of the model");
+    return absl::UnimplementedError("tokenise is not modelled");
   }
   absl::StatusOr<ProviderAnswer> authorise(const std::string&, const base::Money&,
                                            const std::string&, base::Deadline) override {
@@ -49,10 +49,10 @@ class RecordedProvider : public payment::Provider {
   absl::StatusOr<ProviderAnswer> next(ProviderCall call) {
     if (at_ == job_.count) {
       if (!wants_) wants_ = call;
-      return absl::CancelledError("not answered yet");
+      return absl::CancelledError("no recorded response");
     }
     const uint8_t answer = job_.answers[at_++];
-    if (answer == kNoAnswer) return absl::DeadlineExceededError("the provider is silent");
+    if (answer == kNoAnswer) return absl::DeadlineExceededError("the provider timed out");
     ProviderAnswer said;
     said.outcome = static_cast<Outcome>(answer);
     said.amount = kAmount;
@@ -78,7 +78,7 @@ absl::StatusOr<std::vector<payment::Fact>> converse(payment::Work work, const Jo
     case payment::Work::kNone:
       break;
   }
-  BOOKSTORE_CHECK(false, "no work, no conversation");
+  BOOKSTORE_CHECK(false, "cannot run provider steps for Work::kNone");
 }
 
 Step step_of(const std::string& key) {

@@ -8,7 +8,7 @@
 
 namespace bookstore::models {
 
-// A call to the provider, as the production conversations (payment/provider_steps.h) make it.
+// The provider calls that the production steps (payment/provider_steps.h) make.
 enum class ProviderCall : uint8_t {
   kAuthorise,
   kCapture,
@@ -18,20 +18,21 @@ enum class ProviderCall : uint8_t {
   kLookCapture
 };
 
-// Steps as payment's ledger has them.
+// The steps that have a row in payment's ledger.
 enum class Step : uint8_t { kAuthorise, kCapture, kCancel, kVoid };
 struct StepFact {
   Step step;
   payment::Outcome outcome;
 };
 
-// Where a conversation stands after the answers it has got: it wants a call, or it has ended, with
-// facts or without any.
+// The status of a provider job after its recorded responses. If `next_call` is empty, the job has
+// finished, and `facts` holds its results, if any.
 struct Talk {
   std::optional<ProviderCall> wants;
   std::vector<StepFact> facts;
 };
-// Runs the production conversation from its beginning against the recorded answers.
+// Replays the production steps for `work` from the start against the responses recorded in `job`.
+// The result is cached for the lifetime of the process. Not thread-safe.
 const Talk& talk(payment::Work work, const Job& job);
 
 }  // namespace bookstore::models

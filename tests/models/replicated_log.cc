@@ -52,7 +52,7 @@ ReplicatedLog::Node ReplicatedLog::grow(uint32_t log, uint16_t command, int16_t 
   node.index = static_cast<uint16_t>(before.index + 1);
   auto entry =
       order_executor::decode_entry(order_executor::encode_entry({time, commands_[command]}));
-  BOOKSTORE_CHECK(entry.has_value(), "an entry that its own codec cannot read");
+  BOOKSTORE_CHECK(entry.has_value(), "an encoded entry failed to decode");
   mutate(log, node, *entry);
   node.applied = node.machine.apply(node.index, *entry);
   describe(node);

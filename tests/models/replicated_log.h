@@ -11,19 +11,21 @@
 
 namespace bookstore::models {
 
-// Every log that exploration meets, as a tree: a number names a log, and with it the production
-// OrderMachine that has applied it. Entries pass through the production codec on their way in.
+// Stores every log reached during exploration as a node of a prefix tree. A number identifies a log
+// and the production OrderStateMachine that has applied it. Each entry passes through the
+// production codec before it is applied. Not thread-safe.
 class ReplicatedLog {
  public:
   struct Node {
     order_executor::OrderMachine machine;
-    order_executor::Applied applied;  // by the last entry
+    order_executor::Applied applied;  // The result of the last entry.
     uint32_t parent = 0;
     uint16_t command = 0;
     int16_t time = 0;
     uint16_t index = 0;
-    // The machine's state in three parts: what it is, when and at which entries. Two machines with
-    // one shape whose times and indexes are ordered alike behave alike.
+    // The state machine's state, split into its structure, its times and its log indexes. Two state
+    // machines are equivalent if they have the same shape and their times and indexes are in the
+    // same relative order.
     uint32_t shape = 0;
     std::vector<int16_t> times;
     std::vector<uint16_t> indexes;
@@ -36,16 +38,18 @@ class ReplicatedLog {
   const order_executor::OrderMachine& machine(uint32_t log) const { return nodes_[log]->machine; }
   size_t size() const { return nodes_.size(); }
 
+  // Interns `command` and returns its number.
   uint16_t number(const order_executor::Command& command);
   const order_executor::Command& command(uint16_t number) const { return commands_[number]; }
 
-  // The log with one entry more.
+  // Returns the number of the log that extends `log` by one entry.
   uint32_t append(uint32_t log, uint16_t command, int16_t time);
 
  private:
   Node grow(uint32_t log, uint16_t command, int16_t time);
   void describe(Node& node);
-  // Mutants that make another history of what was applied.
+  // For mutants: replays `log` with the Decide of order `id` replaced by `replacement`, or, if that
+  // is null, without the order's Begin.
   order_executor::OrderMachine rewritten(uint32_t log, const base::OrderId& id,
                                          const order_executor::Command* replacement);
   void mutate(uint32_t log, Node& node, order_executor::Entry& entry);

@@ -7,12 +7,12 @@
 
 namespace bookstore::models {
 
-inline constexpr int kOrdersMax = 3;   // order rows that can come to be
-inline constexpr int kWorkers = 2;     // orchestrators; each works on one thing at a time
-inline constexpr int kLeadersMax = 3;  // terms
+inline constexpr int kOrdersMax = 3;  // Maximum number of order rows.
+inline constexpr int kWorkers = 2;  // Orchestrators; each runs one session at a time.
+inline constexpr int kLeadersMax = 3;  // Maximum number of terms.
 
-// Rules that a mutant breaks: each is one the design or the code relies on. They live in the
-// model's adapters around the production functions; production code knows nothing of them.
+// Each mutant breaks one rule that the design or the code relies on. Mutants are implemented in the
+// model's adapters around the production functions, never in production code.
 enum class Mutant : uint8_t {
   kNone,
   kNoFence,
@@ -51,13 +51,13 @@ enum class Mutant : uint8_t {
 
 enum class Card : uint8_t { kGood, kDeclined, kAny };
 
-// What a model contains and how often the world may turn against it. Everything else (time, client
-// retries, take-overs, sweeps, replays of the log) is unbounded. 255: as often as it likes.
+// The size of a checkout model and the number of faults of each kind. Everything else (time, client
+// retries, takeovers, sweeps, log replays) is unbounded.
 struct Scope {
   std::string_view name;
-  std::string_view says;  // one line for people
-  int keys = 1;           // buyers, each with one Idempotency-Key
-  int orders = 1;         // order rows that may come to be; a freed key makes another
+  std::string_view says;  // One line, printed by --list.
+  int keys = 1;  // Clients, each with one Idempotency-Key.
+  int orders = 1;  // Order rows that can be created; reusing a freed key creates another.
   int workers = 2;
   int stock = 1;
   int executing_capacity = 2;
@@ -65,21 +65,22 @@ struct Scope {
   Card card = Card::kGood;
   bool capture_refusals = false;
   bool outcome_review = false;
-  bool outcome_refusals = false;  // verdicts and unavailable checkers
-  bool corrections = false;       // a shopper may come back with another form, in two tabs at once
-  bool operators = false;         // cancel, abort, resume, fail
+  bool outcome_refusals = false;  // Checkers may reject the order or be unavailable.
+  bool corrections = false;  // A client may resubmit a corrected request, from two tabs at once.
+  bool operators = false;  // An operator may cancel, abort, resume or fail orders.
   bool time_passes = true;
-  // Participants answer at once, and nothing comes between. Nothing outside the executor sees them,
-  // so this leaves out nothing but a leader that dies during a call: the scope `leaders` has that.
+  // Participants respond immediately, with no other transition in between. Only the executor
+  // observes them, so this omits only a leader crash during a call, which the scope `leaders`
+  // covers.
   bool prompt = false;
   int terms = 1;
-  bool stale_leader = false;  // a deposed leader goes on; else it dies
-  // Faults.
+  bool stale_leader = false;  // A deposed leader may keep running instead of crashing.
+  // Fault limits; 255 means unbounded.
   int orchestrator_crashes = 0;
   int payment_crashes = 0;
-  int lost_submits = 0;  // Submit without an answer; it may still arrive, again and again
-  int lost_calls = 0;    // call to a participant without an answer; the same
-  int silent_calls = 0;  // provider call without an answer; it may still have its effect
+  int lost_submits = 0;  // Submits without a response; each may still arrive repeatedly.
+  int lost_calls = 0;  // Participant calls without a response; each may also arrive repeatedly.
+  int silent_calls = 0;  // Provider calls that time out; each may still take effect.
   Mutant mutant = Mutant::kNone;
 };
 

@@ -8,13 +8,14 @@
 
 namespace bookstore::models {
 
-// States by 128 bits of the hash of their canonical bytes. With n states the chance that two
-// different ones were taken for one is below n² / 2^129: nothing at the sizes explored here.
+// The Explorer's visited set: an open-addressing table keyed by a 128-bit hash of a state's
+// canonical bytes. With n states, the probability of a collision is below n² / 2^129, which is
+// negligible at the sizes explored here. Not thread-safe.
 class SeenStates {
  public:
   SeenStates() : slots_(1u << 16) {}
 
-  // The number under which the bytes were seen first; `number` when that is now.
+  // Returns the number stored for `bytes`. If they are new, stores and returns `number`.
   uint32_t insert(std::string_view bytes, uint32_t number) {
     if (2 * (count_ + 1) > slots_.size()) grow();
     const Slot wanted{base::hash64(bytes, 1), base::hash64(bytes, 2), number, true};
@@ -49,7 +50,7 @@ class SeenStates {
     slots_ = std::move(larger);
   }
 
-  std::vector<Slot> slots_;  // a power of two, at most half full
+  std::vector<Slot> slots_;  // The size is a power of two; at most half the slots are used.
   size_t count_ = 0;
 };
 

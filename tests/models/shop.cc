@@ -7,8 +7,8 @@
 namespace bookstore::models {
 namespace {
 
-constexpr int16_t kLease = 1;         // ticks of the model's clock
-constexpr int16_t kAcceptBefore = 2;  // the same
+constexpr int16_t kLease = 1;  // In ticks of the model's clock.
+constexpr int16_t kAcceptBefore = 2;  // In ticks of the model's clock.
 
 std::string_view text_of(Reason reason) {
   switch (reason) {
@@ -35,7 +35,8 @@ std::string_view text_of(Reason reason) {
 }
 
 orders::FoundKey found_key(const Scope& scope, const State& state, const Row& row, int8_t form) {
-  // Some time after a refusal the same form is a new try; while the scope has orders for it.
+  // Some time after a rejection, the same request counts as a new attempt. The model assumes that
+  // this time has passed as long as the scope has a free order row.
   const bool later = scope.corrections && !state.rows[static_cast<size_t>(scope.orders - 1)].exists;
   return {.same_form = row.form == form,
           .state = row.state,
@@ -62,8 +63,8 @@ Worker looking_for(int8_t key, int8_t form) {
 void move_row(State& state, int order, orders::State to) {
   Row& row = state.rows[static_cast<size_t>(order)];
   if (!orders::legal_move(row.state, to)) {
-    state.violated = orders::terminal(row.state) ? "a terminal row was left"
-                                                 : "a row made a move that the table forbids";
+    state.violated = orders::terminal(row.state) ? "a row left its terminal state"
+                                                 : "a row made an illegal state transition";
   }
   row.state = to;
 }
@@ -87,12 +88,12 @@ void Shop::moves(const State& state, Moves& moves) {
     State next = state;
     next.workers[static_cast<size_t>(number)] = {};
     if (worker.pc == Pc::kSubmit) add_late(next, worker);
-    moves.add_fault(std::move(next), Fault::kOrchestratorCrash, {"orchestrator", number, "dies"});
+    moves.add_fault(std::move(next), Fault::kOrchestratorCrash, {"orchestrator", number, "crashes"});
   }
 }
 
-// A client asks until it has a final answer; what it would hear later is contradicted()'s matter.
-// Who was refused may try again, and may have corrected the form.
+// A client retries until it has a final response; replay_violation() covers retries after that. A
+// rejected client may try again, possibly with a corrected request.
 void Shop::client_moves(const State& state, int number, Moves& moves) {
   for (int key = 0; key < scope_.keys; ++key) {
     const auto at = static_cast<size_t>(key);
@@ -109,7 +110,7 @@ void Shop::client_moves(const State& state, int number, Moves& moves) {
       find(next, worker);
       moves.add(std::move(next), {"orchestrator", number,
                                   form == 0 ? "looks up the key of client"
-                                            : "looks up the key of the corrected form of client",
+                                            : "looks up the key of the corrected request of client",
                                   -1, key == 0 ? "0" : "1"});
     }
   }
@@ -138,7 +139,7 @@ void Shop::background_moves(const State& state, int number, Moves& moves) {
   }
 }
 
-// Single statements that no process needs to remember.
+// Adds the sweep and the review decline. Each is a single statement that needs no worker state.
 void Shop::sweep_moves(const State& state, Moves& moves) {
   for (int order = 0; order < scope_.orders; ++order) {
     const Row& row = state.rows[static_cast<size_t>(order)];
@@ -160,9 +161,9 @@ void Shop::free_key(State& state, int order) const {
   }
 }
 
-// --- One session, from the key to the answer -----------------------------------------------------
+// --- One checkout session, from key lookup to response ---
 
-// Reads the key and its row; what follows compares with what was read.
+// Reads the key and its row. Later compare-and-set steps check against the values read here.
 void Shop::find(State& state, Worker& worker, bool again) const {
   const int8_t order = state.keys[static_cast<size_t>(worker.key)];
   std::optional<orders::FoundKey> found;
@@ -203,11 +204,11 @@ void Shop::find(State& state, Worker& worker, bool again) const {
   }
 }
 
-// One transaction: the old order ends, if it has not, the new one is there and has the key.
+// In one transaction: rejects a superseded order, creates the new order and assigns it the key.
 void Shop::claim(State& state, Worker& worker) const {
   int8_t& record = state.keys[static_cast<size_t>(worker.key)];
   if (record != worker.replaces && scope_.mutant != Mutant::kHandOverWithoutCompare) {
-    return find(state, worker, true);  // another request was faster
+    return find(state, worker, true);  // Another request won the race.
   }
   if (worker.supersedes) {
     Row& old = state.rows[static_cast<size_t>(worker.replaces)];
@@ -241,7 +242,7 @@ void Shop::claim(State& state, Worker& worker) const {
     worker.attempt = 1;
     return;
   }
-  worker = {};  // the scope has no more orders
+  worker = {};  // The scope has no free order row.
 }
 
 void Shop::retake(State& state, Worker& worker) const {
@@ -296,13 +297,13 @@ bool Shop::write_outcome(State& state, const Worker& worker, orders::State to, R
   return true;
 }
 
-// The client hears, unless its connection is gone; the session is over.
+// Delivers the response, if a client is waiting, and ends the session.
 void Shop::answer(State& state, Worker& worker, Answer answer) const {
   if (worker.key >= 0 && answer != Answer::kNone) {
     const auto key = static_cast<size_t>(worker.key);
     const Row& row = state.rows[static_cast<size_t>(worker.order)];
     if (row.state == orders::State::kReceived || row.answer != answer) {
-      state.violated = "an answer was heard before it was durable";
+      state.violated = "a response was sent before it was durable";
     }
     if (answer == Answer::kAccepted &&
         !state.observed[static_cast<size_t>(worker.order)].accepted) {
@@ -311,7 +312,7 @@ void Shop::answer(State& state, Worker& worker, Answer answer) const {
     if (state.heard[key] != Answer::kNone &&
         !bought_nothing(state.rows[static_cast<size_t>(state.heard_order[key])]) &&
         (state.heard[key] != answer || state.heard_order[key] != worker.order)) {
-      state.violated = "two different final answers for one key";
+      state.violated = "two different final responses for one key";
     }
     state.heard[key] = answer;
     state.heard_order[key] = worker.order;
@@ -319,7 +320,8 @@ void Shop::answer(State& state, Worker& worker, Answer answer) const {
   worker = {};
 }
 
-// A durable write and the answer that follows: in between the process may die.
+// Adds the transition for a durable write and its response, plus a fault transition in which the
+// process crashes between the two.
 void Shop::done(State& state, const char* what, Moves& moves, const State& before,
                 int number) const {
   const int order = before.workers[static_cast<size_t>(number)].order;
@@ -331,7 +333,7 @@ void Shop::done(State& state, const char* what, Moves& moves, const State& befor
     dead.heard = before.heard;
     dead.heard_order = before.heard_order;
     moves.add_fault(std::move(dead), Fault::kOrchestratorCrash,
-                    {"orchestrator", number, what, order, "and dies before the client hears"});
+                    {"orchestrator", number, what, order, "and crashes before responding"});
   }
   moves.add(std::move(state), {"orchestrator", number, what, order});
 }
@@ -348,7 +350,7 @@ void Shop::session_moves(const State& state, int number, Moves& moves) {
       return done(next, "claims the key", moves, state, number);
     case Pc::kRetake:
       retake(next, worker);
-      return done(next, "takes again", moves, state, number);
+      return done(next, "retakes", moves, state, number);
     case Pc::kCheck:
       return check_moves(state, number, moves);
     case Pc::kAskExecutor: {
@@ -367,10 +369,10 @@ void Shop::session_moves(const State& state, int number, Moves& moves) {
         } else {
           then = {};
         }
-        done(said, "asks the executor for", moves, state, number);
+        done(said, "queries the executor for", moves, state, number);
       }
       worker = {};
-      return moves.add(std::move(next), {"orchestrator", number, "answers 503 about",
+      return moves.add(std::move(next), {"orchestrator", number, "responds 503 for",
                                          state.workers[static_cast<size_t>(number)].order});
     }
     case Pc::kTakeOver:
@@ -385,16 +387,16 @@ void Shop::session_moves(const State& state, int number, Moves& moves) {
     case Pc::kRecord:
       record(next, worker);
       return done(next,
-                  state.workers[static_cast<size_t>(number)].key >= 0 ? "answers 202 for"
+                  state.workers[static_cast<size_t>(number)].key >= 0 ? "responds 202 for"
                                                                       : "records as accepted",
                   moves, state, number);
     case Pc::kRefuse:
       refuse(next, worker);
-      return done(next, "records as refused", moves, state, number);
+      return done(next, "records as rejected", moves, state, number);
   }
 }
 
-// The checkers' verdicts are the world's choice; the outcome is one durable write.
+// Chooses the validation result nondeterministically and stores it in one durable write.
 void Shop::check_moves(const State& state, int number, Moves& moves) {
   struct Choice {
     orders::State to;
@@ -410,7 +412,7 @@ void Shop::check_moves(const State& state, int number, Moves& moves) {
   }
   if (scope_.outcome_refusals) {
     choices.push_back(
-        {orders::State::kRejected, Reason::kVerdict, Answer::kRefused, "writes a refusal for"});
+        {orders::State::kRejected, Reason::kVerdict, Answer::kRefused, "writes a rejection for"});
     choices.push_back({orders::State::kRejected, Reason::kUnavailable, Answer::kNone,
                        "writes `unavailable` for"});
   }
@@ -424,7 +426,7 @@ void Shop::check_moves(const State& state, int number, Moves& moves) {
       answer(early, hasty, choice.answer);
       hasty = goes_on;
       hasty.key = -1;
-      moves.add(std::move(early), {"orchestrator", number, "answers first about", worker.order});
+      moves.add(std::move(early), {"orchestrator", number, "responds early for", worker.order});
     }
     if (!write_outcome(next, worker, choice.to, choice.reason, choice.answer)) {
       find(next, worker, true);
@@ -444,14 +446,14 @@ const char* Shop::contradicted(const Scope& scope, const State& state, int key) 
   if (state.heard[at] == Answer::kNone) return nullptr;
   const int8_t heard_order = state.heard_order[at];
   const Row& row = state.rows[static_cast<size_t>(heard_order)];
-  if (bought_nothing(row)) return nullptr;  // the shopper may go on
-  if (state.keys[at] != heard_order) return "a key that bought something is free again";
+  if (bought_nothing(row)) return nullptr;  // The client may try again.
+  if (state.keys[at] != heard_order) return "the key of a purchase was freed";
   const auto decision = orders::decide_key(found_key(scope, state, row, row.form));
   if (decision.verdict == orders::KeyVerdict::kRetake ||
       decision.verdict == orders::KeyVerdict::kInProgress) {
-    return "an order is checked again after its final answer";
+    return "an order is checked again after its final response";
   }
-  if (row.answer != state.heard[at]) return "two different final answers for one key";
+  if (row.answer != state.heard[at]) return "two different final responses for one key";
   return nullptr;
 }
 

@@ -5,17 +5,20 @@
 
 namespace bookstore::models {
 
-// Clients, orchestrators, order rows and keys. Production code: what a found key means
-// (orders/key_decision.h), which reasons free a key, the protocol of a submission
-// (executor_client/submission.h) and of a projection. By hand: the compare-and-set statements of
-// orders/store.cc and the order of steps of checkout/checkout.cc and takeover.cc, one durable write
-// a move; a process may die before and after each.
+// Models clients, orchestrators, order rows and idempotency keys. Production code decides what an
+// existing key means (orders/key_decision.h) and which reasons free a key, and runs the submission
+// (executor_client/submission.h) and projection protocols. Modelled by hand are the compare-and-set
+// statements of orders/store.cc and the sequence of steps in checkout/checkout.cc and
+// checkout/submission/lease_recovery.cc. Each transition makes at most one durable write, and a
+// process may crash before or after it.
 class Shop {
  public:
   Shop(const Scope& scope, Executor& executor) : scope_(scope), executor_(executor) {}
 
+  // Adds all client and orchestrator transitions that are enabled in `state`.
   void moves(const State& state, Moves& moves);
-  // What a client with this key would be told now, if the row alone can say.
+  // Checks that a retry with `key` would replay the final response that its client has received.
+  // Returns the violation, or null.
   static const char* contradicted(const Scope& scope, const State& state, int key);
 
  private:
@@ -34,7 +37,7 @@ class Shop {
   void claim(State& state, Worker& worker) const;
   void retake(State& state, Worker& worker) const;
   void take_over(State& state, Worker& worker) const;
-  // The row's new attempt belongs to this worker, which submits its bytes.
+  // Starts a new attempt on the row, owned by `worker`, and resubmits the order.
   void submit_again(State& state, Worker& worker, int order) const;
   bool write_outcome(State& state, const Worker& worker, orders::State to, Reason reason,
                      Answer answer) const;
@@ -52,7 +55,7 @@ class Shop {
   Executor& executor_;
 };
 
-// Every write of a row's state: orders/state.h has the last word.
+// Sets a row's state, and records a violation if orders/state.h forbids the transition.
 void move_row(State& state, int order, orders::State to);
 
 }  // namespace bookstore::models

@@ -5,7 +5,7 @@
 #include "orders/order.h"
 #include "tests/models/shop.h"
 
-// A worker's one submission: from the first probe to what the row or the client gets of it.
+// The transitions of one worker's submission, from the first probe to the row update or response.
 namespace bookstore::models {
 namespace {
 
@@ -31,7 +31,7 @@ Submission::Answer answer_of(order_executor::Verdict verdict) {
     default:
       break;
   }
-  BOOKSTORE_CHECK(false, "no verdict on a Submit");
+  BOOKSTORE_CHECK(false, "unexpected verdict for a Submit");
 }
 
 }  // namespace
@@ -76,7 +76,7 @@ void Shop::on_step(State& state, Worker& worker, const SubmissionMove& move) con
       const Reason refusal = refusal_of(move.step.refusal);
       const bool may =
           worker.first || refusal == Reason::kExpired || scope_.mutant == Mutant::kTakeoverGivesUp;
-      // Another attempt's Submit may be on its way: only time ends such an order.
+      // Another attempt's Submit may still be in flight, so only expiry can reject this order.
       if (!may) {
         worker = {};
         return;
@@ -88,7 +88,7 @@ void Shop::on_step(State& state, Worker& worker, const SubmissionMove& move) con
     case Kind::kPause:
       break;
   }
-  BOOKSTORE_CHECK(false, "a pause is played through");
+  BOOKSTORE_CHECK(false, "next_steps() must not return a pause");
 }
 
 void Shop::submission_moves(const State& state, int number, Moves& moves) {
@@ -97,7 +97,7 @@ void Shop::submission_moves(const State& state, int number, Moves& moves) {
   if (worker.pc == Pc::kStart) {
     for (int member = 0; member < members; ++member) {
       on_event(state, number, state, started_at(member), moves,
-               {"orchestrator", number, "submits to the leader it knows", worker.order,
+               {"orchestrator", number, "submits to the cached leader", worker.order,
                 member == 0 ? "member 0" : "member 1"});
     }
   }
@@ -116,7 +116,7 @@ void Shop::submission_moves(const State& state, int number, Moves& moves) {
     return on_event(looking, number, looking, probed(answering, leading), moves,
                     {"orchestrator", number, "has probed the members for", worker.order});
   }
-  // Ask: every member that can say, by id.
+  // Pc::kQuery: looks the order up by id at every running leader.
   bool known = false;
   for (int leader = 0; leader < scope_.terms; ++leader) {
     const auto found = executor_.find(state, leader, worker.order);
@@ -130,13 +130,13 @@ void Shop::submission_moves(const State& state, int number, Moves& moves) {
              {"orchestrator", number, "finds in the log", worker.order});
   }
   on_event(state, number, state, asked(false, -1), moves,
-           {"orchestrator", number, known ? "cannot ask for" : "does not find", worker.order});
-  // A member leads a later term each time (number and term are one here).
+           {"orchestrator", number, known ? "cannot query for" : "does not find", worker.order});
+  // Member numbers and terms coincide in the model, so a higher member leads a later term.
   for (int later = worker.member + 1; later < members; ++later) {
     const bool leads = state.leaders[static_cast<size_t>(later)].status == LeaderStatus::kLeads;
     if (!leads || executor_.find(state, later, worker.order)) continue;
     on_event(state, number, state, asked(false, later), moves,
-             {"orchestrator", number, "sends once more, to a later leader,", worker.order});
+             {"orchestrator", number, "resubmits to a later leader", worker.order});
   }
 }
 
@@ -149,7 +149,7 @@ void Shop::submit_moves(const State& state, int number, Moves& moves) {
       if (state.leaders[static_cast<size_t>(other)].status == LeaderStatus::kLeads) hint = other;
     }
     on_event(state, number, state, answered(Submission::Answer::kNotLeader, hint), moves,
-             {"orchestrator", number, "is sent elsewhere with", worker.order});
+             {"orchestrator", number, "is redirected with", worker.order});
   } else if (leader.status != LeaderStatus::kDead) {
     State next = state;
     if (const auto submitted =
@@ -158,16 +158,17 @@ void Shop::submit_moves(const State& state, int number, Moves& moves) {
       then.known = submitted->known;
       then.known_index = submitted->index;
       on_event(state, number, next, answered(answer_of(submitted->verdict), -1), moves,
-               {"executor", worker.member, "judges the Submit of", worker.order});
+               {"executor", worker.member, "processes the Submit of", worker.order});
     }
   }
-  // No answer: at once where nobody is there who could, else by the world's malice.
+  // The Submit gets no response. This is normal if the leader is dead or deposed, and a fault
+  // otherwise.
   State next = state;
   add_late(next, worker);
   for (const SubmissionMove& move : after(worker.submission, unanswered())) {
     State then = next;
     on_step(then, then.workers[static_cast<size_t>(number)], move);
-    const Label label{"orchestrator", number, "hears nothing about its Submit of", worker.order};
+    const Label label{"orchestrator", number, "receives no response to its Submit of", worker.order};
     const bool nobody =
         leader.status == LeaderStatus::kDead || leader.status == LeaderStatus::kDeposed;
     if (nobody) {
@@ -178,7 +179,7 @@ void Shop::submit_moves(const State& state, int number, Moves& moves) {
   }
 }
 
-// What was sent may still arrive, again and again, until the machine would refuse it by its time.
+// Records a sent Submit as late. It may arrive any number of times until its accept_before passes.
 void Shop::add_late(State& state, const Worker& worker) const {
   LateSubmit* free = nullptr;
   for (LateSubmit& late : state.late_submits) {
@@ -186,7 +187,7 @@ void Shop::add_late(State& state, const Worker& worker) const {
     const bool refused = executor_.machine(state.log).time_ms() > late.accept_before;
     if (late.order < 0 || refused) free = &late;
   }
-  BOOKSTORE_CHECK(free != nullptr, "more late Submits than the model has room for");
+  BOOKSTORE_CHECK(free != nullptr, "too many late Submits; increase kLateMax");
   *free = {worker.order, worker.accept_before};
 }
 
@@ -196,17 +197,17 @@ void Shop::late_submit_moves(const State& state, Moves& moves) {
     for (int leader = 0; leader < scope_.terms; ++leader) {
       if (state.leaders[static_cast<size_t>(leader)].status != LeaderStatus::kLeads) continue;
       const auto& machine = executor_.machine(state.log);
-      // KNOWN, and nothing is appended.
+      // The result would be KNOWN, and no entry would be appended.
       if (late.accept_before <= machine.accept_before_ms(order_id(late.order))) continue;
       State next = state;
       executor_.submit(next, leader, late.order, late.accept_before);
-      moves.add(std::move(next), {"executor", leader, "judges a late Submit of", late.order});
+      moves.add(std::move(next), {"executor", leader, "processes a late Submit of", late.order});
     }
   }
 }
 
-// submit_alone(): the row follows what the log says. A checkout with a shopper only answers,
-// its row moves by projection (ADR 9).
+// Models resubmit_and_record(), which updates the row from the log. A checkout with a waiting
+// client only responds; the projection updates its row (ADR 9).
 void Shop::record(State& state, Worker& worker) const {
   Row& row = state.rows[static_cast<size_t>(worker.order)];
   if (worker.key >= 0) return answer(state, worker, row.answer);
@@ -219,7 +220,7 @@ void Shop::record(State& state, Worker& worker) const {
     const auto judged =
         orders::judge_projection({row.state, row.index}, {worker.known, worker.known_index});
     if (judged == orders::Projection::kIllegal) {
-      state.violated = "a projection met a row that cannot have come there";
+      state.violated = "a projection found a row in an impossible state";
     }
     if (judged == orders::Projection::kApply) {
       row.state = worker.known;

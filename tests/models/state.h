@@ -11,9 +11,10 @@
 
 namespace bookstore::models {
 
-// The state of the whole model: plain values, copied for every move. What production objects hold
-// (the machine under a log, a coordinator) is named by a number (interner.h).
+// The state of CheckoutModel. It consists of plain values and is copied for every transition.
+// Production objects (state machines, coordinators) are referenced by number (interner.h).
 
+// The reason for which an order was rejected.
 enum class Reason : uint8_t {
   kNone,
   kVerdict,
@@ -22,14 +23,14 @@ enum class Reason : uint8_t {
   kQueueFull,
   kExpired,
   kAbandoned,
-  kDeclined,  // by a person, in review
+  kDeclined,  // Declined by an operator in review.
   kSuperseded,
 };
 
-// Final answers: what a client may do with its key after them is hear the same again.
+// Final responses to a checkout. A retry with the same key replays them.
 enum class Answer : uint8_t { kNone, kAccepted, kInReview, kRefused };
 
-// orders.orders
+// A row of the table orders.orders.
 struct Row {
   bool exists = false;
   orders::State state = orders::State::kReceived;
@@ -41,15 +42,17 @@ struct Row {
   bool was_in_review = false;
   Answer answer = Answer::kNone;
   int8_t key = 0;
-  int8_t form = 0;  // as the shopper filled it in
+  int8_t form = 0;  // Identifies the request body: 0 is the original, 1 the corrected one.
 };
 
-// Events of a submission since it last started afresh; executor_client::Submission is made of them.
+// The events of a submission since its last restart. Replaying them reconstructs the
+// executor_client::Submission.
 struct SubmissionTrace {
   uint8_t count = 0;
   std::array<uint8_t, 6> events{};
 };
 
+// A worker's program counter: the next step of its session.
 enum class Pc : uint8_t {
   kIdle,
   kFind,
@@ -58,34 +61,35 @@ enum class Pc : uint8_t {
   kCheck,
   kAskExecutor,
   kTakeOver,
-  kStart,  // a submission not started yet
-  kProbe,  // its steps (executor_client::Submission::Step)
+  kStart,  // The submission has not started.
+  kProbe,  // kProbe, kSubmit and kQuery are steps of executor_client::Submission.
   kSubmit,
   kAsk,
   kRecord,
   kRefuse,
 };
 
-// What one orchestrator does right now.
+// The current session of one orchestrator.
 struct Worker {
   Pc pc = Pc::kIdle;
-  int8_t key = -1;          // the client that waits; -1: nobody does
-  int8_t form = 0;          // the client's
-  bool again = false;       // it has lost a compare: it never opens a new order
-  int8_t replaces = -1;     // kClaim: the order that the record named
-  bool supersedes = false;  // kClaim: that one is `received`, its lease over
+  int8_t key = -1;  // The key of the waiting client, or -1 if there is none.
+  int8_t form = 0;  // The client's request body; see Row::form.
+  bool again = false;  // Its compare-and-set failed, so it must not create an order.
+  int8_t replaces = -1;  // kClaim: the order that the key referred to.
+  bool supersedes = false;  // kClaim: that order is `received` and its lease has expired.
   int8_t order = -1;
   int16_t attempt = 0;
-  bool lease_running = false;  // as the row said when it was read
-  bool first = false;          // this attempt wrote `submitting`
-  int16_t accept_before = 0;   // in the bytes that are submitted
+  bool lease_running = false;  // At the time the row was read.
+  bool first = false;  // This attempt wrote `submitting`.
+  int16_t accept_before = 0;  // The value in the submitted entry.
   SubmissionTrace submission;
-  int8_t member = -1;                              // kSubmit: asked; kAsk: asked before
-  orders::State known = orders::State::kAccepted;  // what the executor said
+  int8_t member = -1;  // kSubmit: the target member. kQuery: the previous target.
+  orders::State known = orders::State::kAccepted;  // The state that the executor returned.
   uint16_t known_index = 0;
   Reason refusal = Reason::kNone;
 };
 
+// A Submit that got no response and may still arrive.
 struct LateSubmit {
   int8_t order = -1;
   int16_t accept_before = 0;
@@ -93,27 +97,27 @@ struct LateSubmit {
 
 enum class SlotStatus : uint8_t { kFree, kSent, kWaiting, kAnswered };
 
-// A list under way to a participant. kWaiting: payment waits for the provider.
+// A batch in flight to a participant. kWaiting means that payment is waiting for the provider.
 struct CallSlot {
   SlotStatus status = SlotStatus::kFree;
   uint8_t participant = 0;
   uint8_t call = 0;
-  uint8_t orders = 0;                         // a bit each
+  uint8_t orders = 0;  // One bit per order.
   std::array<uint8_t, kOrdersMax> answers{};  // order_executor::ParticipantState
-  std::array<uint8_t, kOrdersMax> reasons{};  // word numbers
+  std::array<uint8_t, kOrdersMax> reasons{};  // Numbers in the ReasonTable.
 };
 inline constexpr int kSlots = 4;
 
-// Sent and not answered: may arrive at any time, again and again.
+// A call that got no response. It may arrive at any time and any number of times.
 struct LateCall {
-  uint8_t orders = 0;  // 0: none
+  uint8_t orders = 0;  // One bit per order; 0 marks an unused slot.
   uint8_t leader = 0;
   uint8_t participant = 0;
   uint8_t call = 0;
 };
 inline constexpr int kLateMax = 4;
 
-// What the projector has not written yet: of several, the newest.
+// The newest transition of an order that the projector has not written yet.
 struct Waiting {
   bool present = false;
   orders::State state = orders::State::kAccepted;
@@ -123,41 +127,42 @@ struct Waiting {
 enum class LeaderStatus : uint8_t { kNotYet, kLeads, kDeposed, kDead };
 inline constexpr int kPendingMax = 6;
 
+// The leader of one term.
 struct Leader {
   LeaderStatus status = LeaderStatus::kNotYet;
-  uint32_t log = 0;  // what it has applied
+  uint32_t log = 0;  // The log that it has applied.
   uint32_t coordinator = 0;
   std::array<CallSlot, kSlots> slots{};
   uint8_t pending_count = 0;
-  std::array<uint16_t, kPendingMax> pending{};  // proposals on their way into the log
+  std::array<uint16_t, kPendingMax> pending{};  // Proposals not yet appended.
   std::array<Waiting, kOrdersMax> waiting{};
 };
 
 struct Inventory {
   std::array<inventory::State, kOrdersMax> rows{};
   std::array<uint8_t, kOrdersMax> reasons{};
-  std::array<uint8_t, kOrdersMax> fences{};  // as the rows say
-  uint8_t fence = 0;                         // the highest seen
+  std::array<uint8_t, kOrdersMax> fences{};  // The fence stored in each row.
+  uint8_t fence = 0;  // The highest fence seen.
   int8_t held = 0;
   int8_t sold = 0;
-  uint8_t newest_leader = 0;  // watched, not known: the newest that ever called
+  uint8_t newest_leader = 0;  // Ghost variable: the newest leader that has called.
 };
 
-// One conversation with the provider: what it has answered so far.
+// One sequence of provider calls, with the responses received so far.
 struct Job {
   bool active = false;
   bool asked_before = false;
   uint8_t count = 0;
-  std::array<uint8_t, 2> answers{};  // payment::Outcome, or kNoAnswer
+  std::array<uint8_t, 2> answers{};  // payment::Outcome, or kNoResponse.
 };
 inline constexpr uint8_t kNoAnswer = 0xff;
-inline constexpr int kWorks = 3;  // authorise, capture, cancel and void
+inline constexpr int kWorks = 3;  // Authorise; capture; cancel and void.
 
 struct PaymentRow {
   payment::State state = payment::State::kNone;
   uint8_t reason = 0;
   uint8_t fence = 0;
-  uint8_t intents = 0;             // a bit for each step's ledger row
+  uint8_t intents = 0;  // One bit per step that has a ledger row.
   std::array<uint8_t, 4> facts{};  // payment::Outcome by step: authorise, capture, cancel, void
   std::array<Job, kWorks> jobs{};
 };
@@ -170,40 +175,41 @@ struct Payment {
 
 enum class Effect : uint8_t { kNothing, kApproved, kDeclined };
 
-// The provider's ledger of one order, by key; a correct client uses one key a step.
+// The provider's ledger for one order, indexed by key. A correct client uses one key per step.
 struct ProviderOrder {
   std::array<Effect, 2> authorised{};
   std::array<bool, 2> closed{};
   Effect captured = Effect::kNothing;
   Effect voided = Effect::kNothing;
-  uint8_t late = 0;  // calls that may still have their effect: a bit by ProviderCall
+  uint8_t late = 0;  // Calls that may still take effect, one bit per ProviderCall.
 };
 
-// Entries of the log so far, as an outside observer counts them.
+// Ghost variables: the history of an order in the log.
 struct Observed {
   bool accepted = false;
-  orders::State ended = orders::State::kSubmitting;  // kSubmitting: not yet
+  orders::State ended = orders::State::kSubmitting;  // kSubmitting means that it has not ended.
 };
 
 struct State {
   int16_t now = 0;
   std::array<Row, kOrdersMax> rows{};
-  std::array<int8_t, kOrdersMax> keys{};   // the order that a key's record names; -1: no record
-  std::array<Answer, kOrdersMax> heard{};  // by key: the final answer, and of which order
+  std::array<int8_t, kOrdersMax> keys{};  // The order that each key refers to, or -1.
+  std::array<Answer, kOrdersMax> heard{};  // By key: the final response and its order.
   std::array<int8_t, kOrdersMax> heard_order{};
   std::array<Worker, kWorkers> workers{};
   std::array<LateSubmit, kLateMax> late_submits{};
-  uint32_t log = 0;  // what a quorum has
+  uint32_t log = 0;  // The committed log.
   std::array<Leader, kLeadersMax> leaders{};
   std::array<LateCall, kLateMax> late_calls{};
   Inventory inventory;
   Payment payment;
   std::array<ProviderOrder, kOrdersMax> provider{};
   std::array<Observed, kOrdersMax> observed{};
-  std::array<uint8_t, 5> faults{};  // by Fault, so far
-  const char* violated = nullptr;   // by the move that led here
+  std::array<uint8_t, 5> faults{};  // The number of faults so far, indexed by Fault.
+  const char* violated = nullptr;  // Set by the transition that led to this state.
 };
 
+// The fault kinds that Scope limits.
 enum class Fault : uint8_t {
   kOrchestratorCrash,
   kPaymentCrash,

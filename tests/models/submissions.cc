@@ -11,7 +11,7 @@ using Kind = Submission::Step::Kind;
 constexpr base::SteadyMs kEarly = 0;
 constexpr base::SteadyMs kDeadline = 1'000'000;
 
-// Kind of event in the upper three bits, its details below.
+// The upper three bits hold the event kind, the lower five its details.
 enum Base : uint8_t {
   kLook = 0,
   kStartAt = 32,
@@ -51,16 +51,16 @@ Submission::Step play(Submission& submission, SubmissionEvent event) {
     case kPaused:
       return submission.paused(detail != 0 ? kDeadline : kEarly);
   }
-  BOOKSTORE_CHECK(false, "event ", static_cast<int>(event));
+  BOOKSTORE_CHECK(false, "unknown event ", static_cast<int>(event));
   return {};
 }
 
 void add(SubmissionTrace& trace, SubmissionEvent event) {
-  BOOKSTORE_CHECK(trace.count < trace.events.size(), "a submission without an end");
+  BOOKSTORE_CHECK(trace.count < trace.events.size(), "submission trace is too long");
   trace.events[trace.count++] = event;
 }
 
-// The shortest history with the same future.
+// Returns the shortest trace that leaves the Submission in an equivalent state.
 SubmissionTrace shortened(const SubmissionTrace& trace, const Submission::Step& step) {
   SubmissionTrace short_one;
   switch (step.kind) {

@@ -8,23 +8,25 @@
 
 namespace bookstore::models {
 
-// Drives executor_client::Submission, which has no state that could be copied into a model's: a
-// trace holds its events since it last started afresh, and each move plays them again.
+// A step of executor_client::Submission and the trace that leads to it. A Submission cannot be
+// stored in a model state, so the state keeps the events since its last restart, and every
+// transition replays them.
 struct SubmissionMove {
   SubmissionTrace trace;
   executor_client::Submission::Step step;
 };
 
+// An input to a Submission, encoded in one byte by the functions below.
 using SubmissionEvent = uint8_t;
-SubmissionEvent started_at(int member);  // known to lead
+SubmissionEvent started_at(int member);  // `member` is the cached leader.
 SubmissionEvent started_looking();
-SubmissionEvent probed(unsigned answering, unsigned leading);  // a bit for each member
+SubmissionEvent probed(unsigned answering, unsigned leading);  // One bit per member.
 SubmissionEvent unanswered();
 SubmissionEvent answered(executor_client::Submission::Answer answer, int hint);
-SubmissionEvent asked(bool known, int later_leader);  // -1: none that does not know it
+SubmissionEvent asked(bool known, int later_leader);  // `later_leader` is -1 if there is none.
 
-// The ways on after the event: where it ends in a pause, both the one in which time is left
-// and the one in which it is not.
+// Returns the possible steps after `event`. A pause yields two: one with time left before the
+// deadline and one without.
 std::vector<SubmissionMove> after(const SubmissionTrace& trace, SubmissionEvent event);
 
 }  // namespace bookstore::models

@@ -10,7 +10,7 @@
 
 namespace bookstore::models {
 
-// Order number → id and back; ids sort as the numbers do.
+// Convert between the model's order numbers and order ids. Ids sort in the order of their numbers.
 inline const base::OrderId& order_id(int order) {
   static const std::array<base::OrderId, kOrdersMax> kIds = {
       base::OrderId{"order-0"}, base::OrderId{"order-1"}, base::OrderId{"order-2"}};
@@ -20,7 +20,7 @@ inline int order_number(const base::OrderId& id) {
   return id.value.back() - '0';
 }
 
-// Reasons in answers, by number; 0 is the empty one.
+// Interns the reason strings of participant results. Number 0 is the empty string.
 class Words {
  public:
   Words() { number(""); }

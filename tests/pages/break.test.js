@@ -1,55 +1,56 @@
-// Somebody who breaks the platform, while others buy: nothing is played here. It needs `up --play`.
+// End-to-end tests of the fault injection page under demo load, without mocks. The platform must
+// run with `up --play`.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { play, signIn } from './operator.js';
+import { faultState, signIn } from './operator.js';
 
-const ENDS_MS = 40_000;  // a fault lasts twenty seconds
+const TIMEOUT_MS = 40_000;  // A fault lasts 20 seconds.
 
-async function toBreak(t) {
+async function openFaultsPage(t) {
   const page = await signIn(t);
-  await page.getByRole('link', { name: 'Break it' }).click();
-  await page.getByText('Every invariant holds').waitFor();
+  await page.getByRole('link', { name: 'Faults' }).click();
+  await page.getByText('All invariants hold').waitFor();
   return page;
 }
 
-async function until(page, what, reached) {
-  for (const end = Date.now() + ENDS_MS; Date.now() < end;) {
-    const now = await play(page);
+async function waitUntil(page, description, reached) {
+  for (const end = Date.now() + TIMEOUT_MS; Date.now() < end;) {
+    const now = await faultState(page);
     if (reached(now)) return now;
     await page.waitForTimeout(100);
   }
-  return assert.fail(`${what}: ${JSON.stringify(await play(page))}`);
+  return assert.fail(`${description}: ${JSON.stringify(await faultState(page))}`);
 }
 
-test('a leader is killed and payment stands still while people buy; nothing is lost', async (t) => {
-  const page = await toBreak(t);
-  await page.getByText('5 a second').click();
-  await until(page, 'orders are promised', ({ orders }) => orders.promised > 5);
+test('no order is lost when the leader is killed and payment is frozen under load', async (t) => {
+  const page = await openFaultsPage(t);
+  await page.getByText('5 per second').click();
+  await waitUntil(page, 'orders are accepted', ({ orders }) => orders.accepted > 5);
 
   const leader = await page.locator('.row.lead b').first().textContent();
   await page.getByRole('button', { name: `Kill ${leader}`, exact: true }).click();
-  await until(page, 'the leader is back', ({ processes }) => processes.some(({ name, ended, runs }) => name === leader && ended > 0 && runs));
-  const before = (await play(page)).orders.promised;
-  await until(page, 'orders go on', ({ orders }) => orders.promised > before + 5);
+  await waitUntil(page, 'the killed leader restarts', ({ processes }) => processes.some(({ name, exits, running }) => name === leader && exits > 0 && running));
+  const before = (await faultState(page)).orders.accepted;
+  await waitUntil(page, 'orders resume', ({ orders }) => orders.accepted > before + 5);
 
   await page.getByText('Freeze', { exact: true }).click();
   await page.getByRole('button', { name: 'Freeze payment' }).click();
   await page.getByRole('button', { name: 'payment is frozen' }).waitFor();
-  await page.getByRole('button', { name: 'Mend payment now' }).click();
+  await page.getByRole('button', { name: 'Heal payment now' }).click();
   await page.getByRole('button', { name: 'Freeze payment' }).waitFor();
 
-  await page.getByText('Nobody', { exact: true }).click();
-  const { orders, audit } = await until(page, 'everything promised has ended', (now) => now.orders.waiting === 0 && now.audit.under_way === 0 && now.audit.completed >= now.orders.promised);
-  assert.equal(orders.refused, 0);
+  await page.getByText('Off', { exact: true }).click();
+  const { orders, audit } = await waitUntil(page, 'all accepted orders complete', (now) => now.orders.waiting === 0 && now.audit.in_flight === 0 && now.audit.completed >= now.orders.accepted);
+  assert.equal(orders.rejected, 0);
   assert.deepEqual([audit.lost, audit.charged_wrongly, audit.oversold, audit.other], [0, 0, 0, 0], audit.findings.join('\n'));
 });
 
-test('who is cut off is no leader any more, and comes back by itself', async (t) => {
-  const page = await toBreak(t);
+test('a partitioned leader loses leadership and rejoins automatically', async (t) => {
+  const page = await openFaultsPage(t);
   const leader = await page.locator('.row.lead b').first().textContent();
   await page.getByText('Cut off', { exact: true }).click();
   await page.getByRole('button', { name: `Cut off ${leader}`, exact: true }).click();
   await page.locator('.row.lead b').filter({ hasNotText: new RegExp(`^${leader}$`) }).waitFor();
-  await until(page, 'it is whole again', ({ processes }) => processes.every(({ fault }) => fault === null));
-  await page.locator('.row.gone').waitFor({ state: 'detached' });
+  await waitUntil(page, 'the partition heals', ({ processes }) => processes.every(({ fault }) => fault === null));
+  await page.locator('.row.down').waitFor({ state: 'detached' });
 });

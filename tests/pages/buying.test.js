@@ -1,18 +1,20 @@
-// A book is bought: by keyboard alone, once, and whatever happens on the way.
+// End-to-end checkout tests: keyboard use, duplicate submission, lost responses, reloads and
+// declines.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { DECLINED, SLOW, ada, buy, fillIn, hasHeading, inCart, keptHere, newCard, toCheckout, visit } from './shopper.js';
+import { DECLINED, SLOW, addToCart, buy, fillIn, hasHeading, newCard, newShopper, storedState, toCheckout, visit } from './shopper.js';
 
-const orderIn = (page) => /\/orders\/(ord_\w{26})$/.exec(page.url())?.[1];
+const orderIdOf = (page) => /\/orders\/(ord_\w{26})$/.exec(page.url())?.[1];
 
-async function paid(page) {
+// Waits until the order page shows the order as paid and returns the order id.
+async function waitUntilPaid(page) {
   await hasHeading(page, 'Paid, and ready to go out.');
-  const order = orderIn(page);
+  const order = orderIdOf(page);
   assert.ok(order, page.url());
   return order;
 }
 
-test('a book is bought by keyboard alone', async (t) => {
+test('checkout works with the keyboard alone', async (t) => {
   const page = await visit(t);
   const { keyboard } = page;
   const focused = () => page.evaluate(() => document.activeElement.textContent || document.activeElement.getAttribute('aria-label') || document.activeElement.name);
@@ -21,12 +23,12 @@ test('a book is bought by keyboard alone', async (t) => {
       if ((await focused()).startsWith(text)) return;
       await keyboard.press('Tab');
     }
-    assert.fail(`Tab never came to ${text}`);
+    assert.fail(`40 Tab presses did not reach ${text}`);
   };
   await tabTo('q');
   await keyboard.type('left hand of dark');
   await page.getByRole('link', { name: 'The Left Hand of Darkness' }).waitFor();
-  await keyboard.press('Enter');  // past the filters
+  await keyboard.press('Enter');  // Moves the focus past the filters.
   await tabTo('The Left Hand of Darkness');
   await keyboard.press('Enter');
   await hasHeading(page, 'The Left Hand of Darkness');
@@ -38,7 +40,7 @@ test('a book is bought by keyboard alone', async (t) => {
   await tabTo('Check out');
   await keyboard.press('Enter');
   await hasHeading(page, 'Check out');
-  const shopper = ada();
+  const shopper = newShopper();
   await tabTo('/customer/email');
   for (const value of [shopper['E-mail'], 'Ada Reader', 'Ireland', shopper['Street and number'], '', 'Dublin', '', 'D02 AF30', null, shopper['Card number'], '430', '123']) {
     if (value !== null) await keyboard.type(value);
@@ -46,128 +48,132 @@ test('a book is bought by keyboard alone', async (t) => {
   }
   await tabTo('Buy for');
   await keyboard.press('Enter');
-  await paid(page);
+  await waitUntilPaid(page);
 });
 
-test('two presses of the button buy once', async (t) => {
+test('a double click sends one request', async (t) => {
   const page = await toCheckout(t);
   let sent = 0;
   page.on('request', (request) => { if (request.method() === 'POST') sent++; });
   await buy(page).dblclick();
-  await paid(page);
+  await waitUntilPaid(page);
   assert.equal(sent, 1);
-  assert.equal((await keptHere(page)).cart, undefined);
+  assert.equal((await storedState(page)).cart, undefined);
 });
 
-test('two tabs buy one cart once', async (t) => {
+test('two tabs with the same cart create one order', async (t) => {
   const page = await toCheckout(t);
   const other = await page.context().newPage();
   await other.goto('/cart/checkout');
-  await fillIn(other, { ...ada(), 'Card number': newCard() });
+  await fillIn(other, { ...newShopper(), 'Card number': newCard() });
   await buy(page).click();
-  const order = await paid(page);
+  const order = await waitUntilPaid(page);
   await other.getByText('This cart has been bought.').waitFor();
   await other.getByRole('link', { name: 'See the order' }).click();
-  assert.equal(await paid(other), order);
+  assert.equal(await waitUntilPaid(other), order);
 });
 
-test('when the answer is lost, the page finds out by itself', async (t) => {
+test('a lost response is retried with the same idempotency key', async (t) => {
   const page = await toCheckout(t);
   const keys = [];
   await page.route('**/v1/checkout', async (route) => {
     keys.push(route.request().headers()['idempotency-key']);
-    const answer = await route.fetch();  // the order arrives …
-    return keys.length === 1 ? route.abort('connectionreset') : route.fulfill({ response: answer });  // … and nobody hears of it
+    const response = await route.fetch();  // The server receives the order.
+    // The first response is dropped.
+    return keys.length === 1 ? route.abort('connectionreset') : route.fulfill({ response: response });
   });
   await buy(page).click();
   await page.getByText('The connection broke while you were ordering.').waitFor();
-  await paid(page);
+  await waitUntilPaid(page);
   assert.deepEqual(keys, [keys[0], keys[0]]);
 });
 
-// What GET /v1/checkout may say after a reload, and what the shopper then sees.
-async function reloadedWhileBuying(t, answerLater) {
+// Reloads the page after the server accepted the order but before the response arrives.
+// `respondToQuery` handles the following GET /v1/checkout.
+async function reloadDuringCheckout(t, respondToQuery) {
   const page = await toCheckout(t);
   let order;
   await page.route('**/v1/checkout', async (route) => {
-    if (route.request().method() === 'GET') return answerLater(route, order);
+    if (route.request().method() === 'GET') return respondToQuery(route, order);
     order = await (await route.fetch()).json();
-    // The answer never comes: the page is gone before.
+    // The route is never fulfilled, so the page gets no response.
   });
   await buy(page).click();
   await page.getByRole('button', { name: 'Placing your order' }).waitFor();
   await assert.doesNotReject(async () => { while (!order) await page.waitForTimeout(20); });
   const card = (await page.getByLabel('Card number').inputValue()).replaceAll(' ', '');
   const stored = await page.evaluate(() => JSON.stringify([{ ...localStorage }, { ...sessionStorage }]));
-  assert.ok(stored.includes('Lombard Street') && !stored.replaceAll(' ', '').includes(card), 'a card number is never stored');
+  assert.ok(stored.includes('Lombard Street') && !stored.replaceAll(' ', '').includes(card), 'browser storage must contain the address but not the card number');
   await page.reload();
   return { page, order: () => order };
 }
 
-test('a reload in the middle leads to the order', async (t) => {
-  const { page, order } = await reloadedWhileBuying(t, (route, known) => route.fulfill({ status: 200, json: known }));
-  assert.equal(await paid(page), order().id);
+test('a reload during checkout redirects to the order', async (t) => {
+  const { page, order } = await reloadDuringCheckout(t, (route, known) => route.fulfill({ status: 200, json: known }));
+  assert.equal(await waitUntilPaid(page), order().id);
 });
 
-test('a reload in the middle, and the order never arrived', async (t) => {
-  const { page } = await reloadedWhileBuying(t, (route) => route.fulfill({ status: 404, json: { code: 'no_such_purchase', status: 404, retryable: false } }));
+test('a reload during checkout restores the form if no order exists', async (t) => {
+  const { page } = await reloadDuringCheckout(t, (route) => route.fulfill({ status: 404, json: { code: 'no_such_purchase', status: 404, retryable: false } }));
   await page.getByText('Your order had not arrived when you left the checkout. Nothing was charged.').waitFor();
   assert.equal(await page.getByLabel('Full name').inputValue(), 'Ada Reader');
   assert.equal(await page.getByLabel('Card number').inputValue(), '');
 });
 
-test('a reload in the middle, and the server cannot tell', async (t) => {
-  const { page, order } = await reloadedWhileBuying(t, (route) => route.fulfill({ status: 405, json: { code: 'method_not_allowed', status: 405 } }));
+test('a reload during checkout without the status query does not order twice', async (t) => {
+  const { page, order } = await reloadDuringCheckout(t, (route) => route.fulfill({ status: 405, json: { code: 'method_not_allowed', status: 405 } }));
   await page.getByText('This page was closed while your order was on its way.').waitFor();
   await page.unroute('**/v1/checkout');
-  await fillIn(page, { 'Card number': newCard(), 'Valid until': '1230', 'Security code': '123' });  // another card than before
+  // A different card.
+  await fillIn(page, { 'Card number': newCard(), 'Valid until': '1230', 'Security code': '123' });
   await buy(page).click();
   await page.getByText('You have already bought this cart.').waitFor();
   await page.getByRole('link', { name: 'See the order' }).click();
-  assert.equal(await paid(page), order().id);
-  await page.locator('main').getByText('Dune').first().waitFor();  // shown to its customer alone
-  assert.equal((await keptHere(page)).cart, undefined);
+  assert.equal(await waitUntilPaid(page), order().id);
+  // Only the order's customer sees the titles.
+  await page.locator('main').getByText('Dune').first().waitFor();
+  assert.equal((await storedState(page)).cart, undefined);
 });
 
-test('a declined card brings the books back, and another one buys them', async (t) => {
+test('a decline restores the cart, and a second card completes the order', async (t) => {
   const page = await toCheckout(t, { fields: { 'Card number': newCard(DECLINED) } });
-  const { key } = (await keptHere(page)).cart;
+  const { key } = (await storedState(page)).cart;
   await buy(page).click();
-  await hasHeading(page, 'Your bank said no.');
-  assert.equal((await keptHere(page)).cart.key, key);
+  await hasHeading(page, 'Your bank declined the payment.');
+  assert.equal((await storedState(page)).cart.key, key);
   await page.getByRole('link', { name: 'Pay with another card' }).click();
   assert.equal(await page.getByLabel('Street and number').inputValue() !== '', true);
   await fillIn(page, { 'Card number': newCard(), 'Valid until': '1230', 'Security code': '123' });
   await buy(page).click();
-  await paid(page);
-  assert.equal((await keptHere(page)).cart, undefined);
+  await waitUntilPaid(page);
+  assert.equal((await storedState(page)).cart, undefined);
 });
 
-test('an order is followed while it goes on', async (t) => {
+test('the order page updates during a slow payment', async (t) => {
   const page = await toCheckout(t, { fields: { 'Card number': newCard(SLOW) } });
   await buy(page).click();
   await hasHeading(page, 'We are setting your books aside.');
-  await paid(page);
+  await waitUntilPaid(page);
 });
 
-test('a link on another device shows the state alone', async (t) => {
+test('an order link on another device shows only the status', async (t) => {
   const page = await toCheckout(t);
   await buy(page).click();
-  const order = await paid(page);
+  const order = await waitUntilPaid(page);
   const other = await visit(t, `/orders/${order}`);
   await hasHeading(other, 'Paid, and ready to go out.');
   const text = await other.locator('main').textContent();
   for (const secret of ['Dune', '€', 'Lombard', 'Visa']) assert.ok(!text.includes(secret), `${secret} in ${text}`);
 });
 
-test('the cart outlives the page, and knows its orders', async (t) => {
+test('the order history and the cart survive page loads', async (t) => {
   const page = await toCheckout(t, { titles: ['Dune', 'Cosmos'] });
   await buy(page).click();
-  await paid(page);
+  await waitUntilPaid(page);
   await page.goto('/orders');
   await page.getByText('Ready to go out').waitFor();
   assert.match(await page.locator('main li').textContent(), /Dune, Cosmos/);
-  await inCart(page, 'The Waste Land');
+  await addToCart(page, 'The Waste Land');
   await page.goto('/cart');
   await page.getByRole('heading', { name: 'The Waste Land' }).waitFor();
 });

@@ -1,4 +1,4 @@
-// What the console reckons, without a browser: who is woken and for what, and what happened before what.
+// Unit tests of the console's logic: causality, health summary and recent events. Needs no browser.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -9,17 +9,17 @@ import { pathToFileURL } from 'node:url';
 
 const folder = mkdtempSync(join(tmpdir(), 'console-'));
 after(() => rmSync(folder, { recursive: true }));
-const names = ['causality', 'judge', 'state', 'reduce', 'news'];
+const names = ['causality', 'health_summary', 'state', 'reduce', 'updates'];
 execFileSync('esbuild', [...names.map((name) => new URL(`../../web/console/${name}.ts`, import.meta.url).pathname),
   '--bundle', '--format=esm', '--out-extension:.js=.mjs', `--outdir=${folder}`, '--log-level=warning']);
-const [{ layout, relation }, { judge }, { nothing }, { reduce }, { tell }] = await Promise.all(names.map((name) => import(pathToFileURL(join(folder, `${name}.mjs`)))));
+const [{ layout, relation }, { summarizeHealth }, { INITIAL_STATE }, { reduce }, { describeUpdate }] = await Promise.all(names.map((name) => import(pathToFileURL(join(folder, `${name}.mjs`)))));
 
-// ---- Causality --------------------------------------------------------------------------------------------
+// ---- Causality ----
 
 const event = (host, name, clock) => ({ host, event: name, clock });
 
-// a asks b and c at once; b answers, c never does.
-const asked = [
+// a calls b and c concurrently. b replies; c does not.
+const fanOut = [
   event('a', 'send X', { a: 1 }),
   event('a', 'send Y', { a: 2 }),
   event('b', 'recv X', { a: 1, b: 1 }),
@@ -28,8 +28,8 @@ const asked = [
   event('a', 'recv X reply', { a: 3, b: 2 }),
 ];
 
-test('two events are ordered only where one knows of the other', () => {
-  const [sendX, sendY, recvX, recvY, , reply] = asked;
+test('relation orders only causally related events', () => {
+  const [sendX, sendY, recvX, recvY, , reply] = fanOut;
   assert.equal(relation(sendX, reply), 'before');
   assert.equal(relation(reply, sendX), 'after');
   assert.equal(relation(recvX, recvY), 'concurrent');
@@ -37,114 +37,115 @@ test('two events are ordered only where one knows of the other', () => {
   assert.equal(relation(recvX, recvX), 'same');
 });
 
-test('messages are found without being named, and run downwards', () => {
-  const { messages } = layout(asked);
+test('layout infers messages from clocks and draws them downwards', () => {
+  const { messages } = layout(fanOut);
   assert.deepEqual(messages.map(({ from, to }) => `${from.event} → ${to.event}`).sort(),
     ['send X reply → recv X reply', 'send X → recv X', 'send Y → recv Y'].sort());
   for (const { from, to } of messages) assert.ok(from.row < to.row);
 });
 
-test('the order in which events come in changes nothing', () => {
+test('layout is independent of input order', () => {
   const places = (events) => Object.fromEntries(layout(events).events.map(({ host, number, row }) => [`${host} ${number}`, row]));
-  assert.deepEqual(places([...asked].reverse()), places(asked));
+  assert.deepEqual(places([...fanOut].reverse()), places(fanOut));
   assert.deepEqual(layout([]), { hosts: [], rows: 0, events: [], messages: [] });
 });
 
-// ---- The verdict --------------------------------------------------------------------------------------------
+// ---- Health summary ----
 
 const START = Date.parse('2026-12-19T03:08:00Z');
 
-// Looks a second apart; each names who leads, who is silent and which services are missing.
-function seen(...looks) {
-  return looks.reduce((state, { s, leader = 1, silent = [], missing = [], code = 'failing', problem = 'no answer', remarks = [], switched_off = [], refused = 0, accepted = 40, ever = true }) => {
+// Returns the state after the given snapshots. Each has its time `s` in seconds, the leader, the
+// unreachable members and the missing services.
+function stateAfter(...snapshots) {
+  return snapshots.reduce((state, { s, leader = 1, unreachable = [], missing = [], code = 'failing', problem = 'no response', warnings = [], forced_open = [], refused = 0, accepted = 40, hasOrders = true }) => {
     const at = new Date(START + 1000 * s).toISOString();
-    const members = [1, 2, 3].map((id) => ({ id, address: `m${id}`, term: 1, last: 9, behind: 0, problem: '', sync_p99_ms: 3, role: silent.includes(id) ? 'silent' : id === leader ? 'leader' : 'follower' }));
+    const members = [1, 2, 3].map((id) => ({ id, address: `m${id}`, term: 1, last: 9, behind: 0, problem: '', sync_p99_ms: 3, role: unreachable.includes(id) ? 'unreachable' : id === leader ? 'leader' : 'follower' }));
     const services = ['payment', 'fraud'].map((name) => ({ name, needed: name === 'payment', code: missing.includes(name) ? code : '', problem: missing.includes(name) ? problem : '' }));
     const none = { orders: 0, oldest_at: null };
-    const waiting = { accepted: { express: none }, needs_attention: none, in_review: none, ever_an_order: ever };
-    const next = reduce(state, { type: 'cluster', data: { at, leader, term: 1, quorum: 2, members, services, remarks, switched_off } });
-    return reduce(next, { type: 'second', data: { at, over_ms: 1000, accepted, refused, median_ms: 5, p99_ms: 9, waiting } });
-  }, nothing);
+    const waiting = { accepted: { express: none }, needs_attention: none, in_review: none, has_orders: hasOrders };
+    const next = reduce(state, { type: 'cluster', data: { at, leader, term: 1, quorum: 2, members, services, warnings, forced_open } });
+    return reduce(next, { type: 'second', data: { at, window_ms: 1000, accepted, refused, median_ms: 5, p99_ms: 9, waiting } });
+  }, INITIAL_STATE);
 }
-const verdict = (...looks) => judge(seen(...looks), START + 1000 * looks.at(-1).s);
+const summary = (...snapshots) => summarizeHealth(stateAfter(...snapshots), START + 1000 * snapshots.at(-1).s);
 const seconds = (n, more) => Array.from({ length: n }, (_, s) => ({ s, ...more }));
 
-test('who is woken, and for what', () => {
-  assert.equal(verdict({ s: 0 }).level, 'well');
-  assert.equal(verdict({ s: 0, ever: false }).headline, 'Ready for the first order');
-  assert.equal(verdict({ s: 0, silent: [3] }).level, 'wait');
-  assert.match(verdict({ s: 0, silent: [3] }).todo, /Nothing yet/);
-  assert.match(verdict(...seconds(302, { silent: [3] })).todo, /Find out why/);
-  assert.equal(verdict({ s: 0, leader: null, silent: [1, 3] }).headline, 'The shop is paused');
-  assert.equal(verdict({ s: 0, missing: ['fraud'] }).level, 'wait', 'orders go on, but unscored');
-  assert.equal(verdict({ s: 0, missing: ['payment'] }).headline, 'Orders wait');
-  assert.equal(verdict({ s: 0, missing: ['payment'], accepted: 0, refused: 9 }).headline, 'Nobody can buy');
-  assert.match(verdict({ s: 0, accepted: 0, refused: 9 }).todo, /cluster why/, 'all answer, and yet');
-  assert.equal(verdict({ s: 0 }, { s: 1, accepted: 0, refused: 1 }).level, 'well', 'one of many');
+test('the summary gives the level and advice for each kind of failure', () => {
+  assert.equal(summary({ s: 0 }).level, 'ok');
+  assert.equal(summary({ s: 0, hasOrders: false }).headline, 'Ready for the first order');
+  assert.equal(summary({ s: 0, unreachable: [3] }).level, 'wait');
+  assert.match(summary({ s: 0, unreachable: [3] }).advice, /None yet/);
+  assert.match(summary(...seconds(302, { unreachable: [3] })).advice, /Find out why/);
+  assert.equal(summary({ s: 0, leader: null, unreachable: [1, 3] }).headline, 'Checkout is paused');
+  assert.equal(summary({ s: 0, missing: ['fraud'] }).level, 'wait', 'orders continue unscored');
+  assert.equal(summary({ s: 0, missing: ['payment'] }).headline, 'Orders are delayed');
+  assert.equal(summary({ s: 0, missing: ['payment'], accepted: 0, refused: 9 }).headline, 'Checkout is down');
+  assert.match(summary({ s: 0, accepted: 0, refused: 9 }).advice, /cluster why/, 'rejections although all processes are healthy');
+  assert.equal(summary({ s: 0 }, { s: 1, accepted: 0, refused: 1 }).level, 'ok', 'a single rejection among many orders');
 });
 
-test('nobody is told to wait for what does not come back by itself', () => {
-  const todo = (code) => verdict({ s: 0, missing: ['payment'], code, problem: 'something new' }).todo;
-  assert.match(todo('unreachable'), /^Nothing yet/);
-  assert.match(todo('no_answer'), /kill -9/);
-  assert.match(todo('switched_off'), /under Breakers/);
-  assert.match(todo('failing'), /something new/);
-  assert.equal(verdict({ s: 0, remarks: ['failure policy: spoiled'] }).level, 'wait');
+test('the advice is to wait only if the service restarts automatically', () => {
+  const advice = (code) => summary({ s: 0, missing: ['payment'], code, problem: 'something new' }).advice;
+  assert.match(advice('unreachable'), /^None yet/);
+  assert.match(advice('unresponsive'), /kill -9/);
+  assert.match(advice('forced_open'), /under Breakers/);
+  assert.match(advice('failing'), /something new/);
+  assert.equal(summary({ s: 0, warnings: ['failure policy: invalid'] }).level, 'wait');
 });
 
-test('a closed shop is closed in a second without shoppers, too', () => {
-  assert.equal(verdict({ s: 0, missing: ['payment'], accepted: 0 }).headline, 'Nobody can buy');
+test('checkout is reported down even in a second without traffic', () => {
+  assert.equal(summary({ s: 0, missing: ['payment'], accepted: 0 }).headline, 'Checkout is down');
 });
 
-test('the refusals of an outage are no alarm once it is over', () => {
-  const closed = { accepted: 0, refused: 3 };
-  const over = [{ s: 0, missing: ['payment'], ...closed }, { s: 1, ...closed }];
-  assert.equal(verdict(...over, { s: 2, accepted: 0 }).level, 'well');
-  assert.equal(verdict(...over, { s: 2, ...closed }).level, 'bad');
+test('rejections during an outage raise no alarm after it ends', () => {
+  const rejecting = { accepted: 0, refused: 3 };
+  const outage = [{ s: 0, missing: ['payment'], ...rejecting }, { s: 1, ...rejecting }];
+  assert.equal(summary(...outage, { s: 2, accepted: 0 }).level, 'ok');
+  assert.equal(summary(...outage, { s: 2, ...rejecting }).level, 'bad');
 });
 
-test('nobody is told to restart what a person has switched off', () => {
-  const unasked = { s: 0, leader: null, silent: [1, 2, 3], switched_off: ['executor/background'] };
-  assert.match(verdict(unasked).todo, /^Restart nothing/);
-  assert.equal(verdict({ s: 0, accepted: 0, switched_off: ['executor/checkout'] }).headline, 'Nobody can buy');
-  assert.equal(verdict({ s: 0, switched_off: ['inventory/execution'] }).headline, 'Orders wait');
+test('the advice for a forced-open breaker is not to restart', () => {
+  const forcedOpen = { s: 0, leader: null, unreachable: [1, 2, 3], forced_open: ['executor/background'] };
+  assert.match(summary(forcedOpen).advice, /^No restart is needed/);
+  assert.equal(summary({ s: 0, accepted: 0, forced_open: ['executor/checkout'] }).headline, 'Checkout is down');
+  assert.equal(summary({ s: 0, forced_open: ['inventory/execution'] }).headline, 'Orders are delayed');
 });
 
-test('an election is no alarm until it takes too long', () => {
-  const vacant = [{ s: 0 }, ...seconds(9, { leader: null }).slice(1)];
-  assert.equal(verdict(...vacant.slice(0, 3)).headline, 'Choosing a new leader');
-  assert.equal(verdict(...vacant).level, 'bad');
+test('an election raises an alarm only if it takes too long', () => {
+  const leaderless = [{ s: 0 }, ...seconds(9, { leader: null }).slice(1)];
+  assert.equal(summary(...leaderless.slice(0, 3)).headline, 'Electing a new leader');
+  assert.equal(summary(...leaderless).level, 'bad');
 });
 
-test('a page that hears nothing does not claim that all is well', () => {
-  assert.equal(judge(seen({ s: 0 }), START + 6000).level, 'unknown');
-  assert.equal(judge(nothing, START).level, 'unknown');
+test('the level is unknown without recent data', () => {
+  assert.equal(summarizeHealth(stateAfter({ s: 0 }), START + 6000).level, 'unknown');
+  assert.equal(summarizeHealth(INITIAL_STATE, START).level, 'unknown');
 });
 
-// ---- What happened --------------------------------------------------------------------------------------------
+// ---- Recent events ----
 
-const told = (...looks) => seen(...looks).news.map((one) => tell(one, 0));
+const updateTexts = (...snapshots) => stateAfter(...snapshots).updates.map((one) => describeUpdate(one, 0));
 
-test('a change of leader is one story, not two', () => {
-  assert.deepEqual(told({ s: 0 }, { s: 1, leader: null, silent: [1] }, { s: 2, leader: 2, silent: [1] }),
-    ['executor, which led, stopped answering. executor-2 leads since. The shop was without a leader for at most 2.0 s: nobody was turned away.']);
-  assert.match(told({ s: 0 }, { s: 1, leader: 3 })[0], /^executor, which led, handed over/);
+test('a leader failure and the following election form one event', () => {
+  assert.deepEqual(updateTexts({ s: 0 }, { s: 1, leader: null, unreachable: [1] }, { s: 2, leader: 2, unreachable: [1] }),
+    ['Leader executor stopped responding. executor-2 is the new leader. No leader for at most 2.0 s: no checkouts rejected.']);
+  assert.match(updateTexts({ s: 0 }, { s: 1, leader: 3 })[0], /^Leader executor transferred leadership/);
 });
 
-test('the follower with whom the majority goes is not said to pause nothing', () => {
-  assert.doesNotMatch(told({ s: 0, silent: [2] }, { s: 1, silent: [2, 3] }).join(), /nothing paused/);
+test('a follower failure that breaks the quorum is not reported as harmless', () => {
+  assert.doesNotMatch(updateTexts({ s: 0, unreachable: [2] }, { s: 1, unreachable: [2, 3] }).join(), /no interruption/);
 });
 
-test('who goes and comes back is told with how long it was away', () => {
-  assert.deepEqual(told({ s: 0 }, { s: 1, silent: [3] }, { s: 2, silent: [3] }, { s: 4 }),
-    ['executor-3 stopped answering. It did not lead, so nothing paused.', 'executor-3 is back after 3.0 s.']);
-  assert.deepEqual(told({ s: 0 }, { s: 1, missing: ['payment'], code: 'unreachable', problem: 'it cannot be reached' }), ['payment is gone: it cannot be reached.']);
-  assert.match(told({ s: 0 }, { s: 1, missing: ['payment'], code: 'switched_off' })[0], /^payment is switched off/);
+test('failures and recoveries are reported with the downtime', () => {
+  assert.deepEqual(updateTexts({ s: 0 }, { s: 1, unreachable: [3] }, { s: 2, unreachable: [3] }, { s: 4 }),
+    ['executor-3 stopped responding. It was not the leader, so there was no interruption.', 'executor-3 recovered after 3.0 s.']);
+  assert.deepEqual(updateTexts({ s: 0 }, { s: 1, missing: ['payment'], code: 'unreachable', problem: 'it cannot be reached' }), ['payment is down: it cannot be reached.']);
+  assert.match(updateTexts({ s: 0 }, { s: 1, missing: ['payment'], code: 'forced_open' })[0], /^payment is disabled/);
 });
 
-test('what nobody saw is not told, and what is heard twice counts once', () => {
-  const later = seen({ s: 0 }, { s: 60, leader: 2, silent: [1] });
-  assert.deepEqual(later.news, []);
-  assert.equal(later.lanes.executor.at(-1).guessed, true);
-  assert.equal(seen({ s: 0 }, { s: 1 }, { s: 0 }, { s: 1 }, { s: 2 }).seconds.length, 3);
+test('a gap in the stream yields no events, and replayed messages are ignored', () => {
+  const later = stateAfter({ s: 0 }, { s: 60, leader: 2, unreachable: [1] });
+  assert.deepEqual(later.updates, []);
+  assert.equal(later.lanes.executor.at(-1).startUnknown, true);
+  assert.equal(stateAfter({ s: 0 }, { s: 1 }, { s: 0 }, { s: 1 }, { s: 2 }).seconds.length, 3);
 });

@@ -1,51 +1,53 @@
-// A platform that is played for the console: what happens seldom, or only to others, can be looked at.
+// Mocks of the admin API for the console tests. They cover states that are rare or hard to produce
+// on a real platform.
 export const TIMELINE_ID = 'ord_01MA638WQ4RZ0V6CM2JT5XKD9A';
 const iso = (at) => new Date(at).toISOString();
 const group = (orders, oldest_at = null) => ({ orders, oldest_at });
 
-const member = (id, leader, silent) => ({
-  id, address: `127.0.0.1:720${id}`, role: silent ? 'silent' : id === leader ? 'leader' : 'follower', term: 41, last: 184223,
-  committed: 184223, applied: 184223, behind: silent ? 3120 : 0, snapshot: 180000, version: '0.3.0', problem: silent ? 'no connection' : '', sync_p99_ms: silent ? 0 : 3.1,
+const member = (id, leader, unreachable) => ({
+  id, address: `127.0.0.1:720${id}`, role: unreachable ? 'unreachable' : id === leader ? 'leader' : 'follower', term: 41, last: 184223,
+  committed: 184223, applied: 184223, behind: unreachable ? 3120 : 0, snapshot: 180000, version: '0.3.0', problem: unreachable ? 'no connection' : '', sync_p99_ms: unreachable ? 0 : 3.1,
 });
 
-const cluster = (at, { leader = 1, silent = [], missing = [] }) => ({
-  at: iso(at), leader, term: 41, quorum: 2, orders: { waiting: 0, executing: 0, needs_attention: 0 }, why: [],
-  members: [1, 2, 3].map((id) => member(id, leader, silent.includes(id))),
+const cluster = (at, { leader = 1, unreachable = [], missing = [] }) => ({
+  at: iso(at), leader, term: 41, quorum: 2, orders: { waiting: 0, executing: 0, needs_attention: 0 }, issues: [],
+  members: [1, 2, 3].map((id) => member(id, leader, unreachable.includes(id))),
   services: ['verification', 'payment', 'inventory', 'postgresql', 'fraud', 'suggestions']
-    .map((name) => ({ name, needed: !['fraud', 'suggestions'].includes(name), code: missing.includes(name) ? 'no_answer' : '', problem: missing.includes(name) ? 'it does not answer' : '' })),
+    .map((name) => ({ name, needed: !['fraud', 'suggestions'].includes(name), code: missing.includes(name) ? 'unresponsive' : '', problem: missing.includes(name) ? 'no response' : '' })),
 });
 
-const second = (at, { accepted = 42, refused = 0, stuck = 1, reviews = 2, ever = true }) => ({
-  at: iso(at), over_ms: 1000, accepted, refused, median_ms: accepted ? 8 : null, p99_ms: accepted ? 41 : null,
+const second = (at, { accepted = 42, refused = 0, stuck = 1, reviews = 2, hasOrders = true }) => ({
+  at: iso(at), window_ms: 1000, accepted, refused, median_ms: accepted ? 8 : null, p99_ms: accepted ? 41 : null,
   waiting: {
     accepted: { express: group(0), standard: group(3, iso(at - 4000)), economy: group(120, iso(at - 64_000)) },
-    needs_attention: group(stuck, stuck ? iso(at - 960_000) : null), in_review: group(reviews, reviews ? iso(at - 90_000) : null), ever_an_order: ever,
+    needs_attention: group(stuck, stuck ? iso(at - 960_000) : null), in_review: group(reviews, reviews ? iso(at - 90_000) : null), has_orders: hasOrders,
   },
 });
 
 const event = (type, data) => `event: ${type}\ndata: ${JSON.stringify(data)}\n\n`;
 
-// `scene(ago)` says how things stood so many seconds ago. Each connection hears all of it, as from the server.
-export async function playEvents(page, scene) {
+// Mocks the event stream. `scene(ago)` returns the state `ago` seconds earlier. Like the server,
+// the mock replays its whole history on each connection.
+export async function mockEvents(page, scene) {
   await page.route('**/admin/v1/events', (route) => {
     const now = Date.now();
-    const told = Array.from({ length: 120 }, (_, i) => 119 - i).map((ago) => {
+    const messages = Array.from({ length: 120 }, (_, i) => 119 - i).map((ago) => {
       const at = now - 1000 * ago;
       return event('cluster', cluster(at, scene(ago))) + event('second', second(at, scene(ago)));
     });
-    return route.fulfill({ contentType: 'text/event-stream', body: `retry: 1000\n\n${told.join('')}` });
+    return route.fulfill({ contentType: 'text/event-stream', body: `retry: 1000\n\n${messages.join('')}` });
   });
 }
 
 export const SCENES = {
-  calm: () => ({}),
-  'a leader dies': (ago) => (ago > 60 ? {} : ago > 58 ? { leader: null, silent: [1], accepted: 0, refused: 12 } : { leader: 2, silent: [1] }),
-  'nobody can decide': (ago) => (ago > 30 ? {} : { leader: null, silent: [1, 3], accepted: 0, refused: 40 }),
-  'payment is gone': (ago) => (ago > 20 ? {} : { missing: ['payment'], accepted: 0, refused: 40 }),
-  'no order yet': () => ({ accepted: 0, stuck: 0, reviews: 0, ever: false }),
+  healthy: () => ({}),
+  'leader failure': (ago) => (ago > 60 ? {} : ago > 58 ? { leader: null, unreachable: [1], accepted: 0, refused: 12 } : { leader: 2, unreachable: [1] }),
+  'no quorum': (ago) => (ago > 30 ? {} : { leader: null, unreachable: [1, 3], accepted: 0, refused: 40 }),
+  'payment down': (ago) => (ago > 20 ? {} : { missing: ['payment'], accepted: 0, refused: 40 }),
+  'no order yet': () => ({ accepted: 0, stuck: 0, reviews: 0, hasOrders: false }),
 };
 
-// ---- Orders that need a person -------------------------------------------------------------------------
+// ---- Orders that need action ----
 
 const total = { currency: 'EUR', minor: 7670 };
 export const STUCK = {
@@ -53,7 +55,7 @@ export const STUCK = {
   totals: { grand: total }, lines: [{ title: 'Distributed Algorithms', quantity: 1 }, { title: 'Flatland: A Romance of Many Dimensions', quantity: 2 }],
   operator: {
     customer: { name: 'شهرزاد', email: 'shahrazad@example.org' }, billing_address: { city: 'بغداد', country: 'IQ' }, fraud: { score: 0.08, reasons: [] },
-    review: null, executor: { decision: 'commit', retry_refusal: null, abort_refusal: null }, actions: ['retry', 'abort'],
+    review: null, executor: { decision: 'commit', retry_rejection: null, abort_rejection: null }, actions: ['retry', 'abort'],
   },
 };
 export const REVIEW = {
@@ -64,22 +66,23 @@ const listed = ({ id, status, reason, version, updated_at, operator }) => ({
   id, status, reason, version, updated_at, created_at: updated_at, total, customer_name: operator.customer.name, fraud_score: operator.fraud.score, decide_until: null,
 });
 
-// `decided` is asked what becomes of a POST: the order, or {status, json} of a refusal.
-export async function playOrders(page, decided = () => ({ status: 500, json: {} })) {
+// Mocks the order routes. `onAction(order, request)` returns the response to a POST, as options for
+// route.fulfill().
+export async function mockOrders(page, onAction = () => ({ status: 500, json: {} })) {
   await page.route('**/admin/v1/orders?*', (route) => {
-    const asked = new URL(route.request().url()).searchParams;
-    const found = ({ id, status }) => (asked.has('q') ? id.endsWith(asked.get('q')) : status === asked.get('state'));
+    const query = new URL(route.request().url()).searchParams;
+    const found = ({ id, status }) => (query.has('q') ? id.endsWith(query.get('q')) : status === query.get('state'));
     return route.fulfill({ json: { items: [STUCK, REVIEW].filter(found).map(listed), next_cursor: null } });
   });
   for (const order of [STUCK, REVIEW]) {
     await page.route(`**/admin/v1/orders/${order.id}`, (route) => route.fulfill({ json: order }));
-    await page.route(`**/admin/v1/orders/${order.id}/*`, (route) => route.fulfill(decided(order, route.request())));
+    await page.route(`**/admin/v1/orders/${order.id}/*`, (route) => route.fulfill(onAction(order, route.request())));
   }
 }
 
-// ---- An order whose story is known -----------------------------------------------------------------------
+// ---- Order timeline ----
 
-// An orchestrator asks two checkers side by side; one never answers.
+// An orchestrator calls two checkers concurrently. One does not reply.
 const send = (clock, event, host = 'orchestrator-1') => ({ host, event, clock });
 export const EVENTS = [
   send({ 'orchestrator-1': 1 }, 'send CheckBilling'),
@@ -91,14 +94,14 @@ export const EVENTS = [
   send({ 'orchestrator-1': 4, verification: 2 }, 'ScoreOrder failed'),
   send({ 'orchestrator-1': 5, verification: 2 }, 'in_review'),
 ];
-// An earlier attempt died after its first question.
+// An earlier attempt ended after its first call.
 const FIRST = EVENTS.slice(0, 1);
 const LOG = [
   { at: '2026-12-19T02:51:39.120Z', service: 'orchestrator', level: 'warning', event: 'call_failed', text: `peer=fraud method=ScoreOrder order_id=${TIMELINE_ID} status="DEADLINE_EXCEEDED"` },
-  { at: '2026-12-19T02:51:39.300Z', service: 'fraud', level: 'warning', event: 'supervisor', text: 'killed by signal 9 (Killed); starting it again in 71 ms' },
+  { at: '2026-12-19T02:51:39.300Z', service: 'fraud', level: 'warning', event: 'supervisor', text: 'killed by signal 9 (Killed); restarting in 71 ms' },
 ];
 
-export async function playTimeline(page) {
+export async function mockTimeline(page) {
   await page.route(`**/v1/orders/${TIMELINE_ID}/timeline`, (route) => route.fulfill({
     json: { order_id: TIMELINE_ID, checked_attempt: 2, complete: false, cleaned_up: true, missing: [{ host: 'fraud', events: 1 }], events: EVENTS },
   }));
@@ -106,31 +109,33 @@ export async function playTimeline(page) {
   await page.route(`**/admin/v1/orders/${TIMELINE_ID}/log`, (route) => route.fulfill({ json: { items: LOG } }));
 }
 
-// ---- Signed in, on a platform where people buy or on one that may be broken ------------------------------
+// ---- Session, breakers, leaders and fault injection ----
 
 const FAULTS = ['kill', 'freeze', 'cut_off', 'slow'];
-const process = (name, fault = null) => ({ name, runs: true, ended: 0, possible: name === 'postgres' ? FAULTS.filter((one) => one !== 'cut_off') : FAULTS, fault, left_ms: fault ? 12_000 : 0 });
-export const PLAY = () => ({
+const process = (name, fault = null) => ({ name, running: true, exits: 0, possible: name === 'postgres' ? FAULTS.filter((one) => one !== 'cut_off') : FAULTS, fault, remaining_ms: fault ? 12_000 : 0 });
+export const FAULT_STATE = () => ({
   processes: ['executor', 'executor-2', 'executor-3', 'fraud', 'inventory', 'orchestrator', 'payment', 'postgres', 'suggestions', 'verification'].map((name) => process(name, name === 'payment' ? 'freeze' : null)),
-  orders: { a_second: 5, promised: 1204, refused: 2, again: 31, waiting: 6 },
-  audit: { at: iso(Date.now() - 2000), completed: 1190, under_way: 14, lost: 0, charged_wrongly: 0, oversold: 0, other: 0, findings: [] },
+  orders: { per_second: 5, accepted: 1204, rejected: 2, retries: 31, waiting: 6 },
+  audit: { at: iso(Date.now() - 2000), completed: 1190, in_flight: 14, lost: 0, charged_wrongly: 0, oversold: 0, other: 0, findings: [] },
 });
 
 const BREAKERS = ['verification', 'payment', 'fraud-1', 'fraud-2', 'suggestions', 'executor'].map((name, i) => ({
-  target: name.replace(/-\d$/, ''), work: 'checkout', name, address: `127.0.0.1:${name === 'executor' ? 7201 : 7101 + i}`, state: 'closed', since: null, calls: 40, failures: 0, slow: 0, refused: 0, trial_in_ms: null, changes: [],
+  target: name.replace(/-\d$/, ''), traffic_class: 'checkout', name, address: `127.0.0.1:${name === 'executor' ? 7201 : 7101 + i}`, state: 'closed', since: null, calls: 40, failures: 0, slow: 0, rejected: 0, probe_in_ms: null, changes: [],
 }));
-const trip = (ago) => ({ at: iso(Date.now() - ago), state: 'open', calls: 20, failures: 14, slow: 3, last_error: 'DEADLINE_EXCEEDED: no answer in time' });
-const open = (breaker) => ({ ...breaker, state: 'open', since: iso(Date.now() - 94_000), calls: 3, failures: 3, refused: 512, trial_in_ms: 4200,
+const trip = (ago) => ({ at: iso(Date.now() - ago), state: 'open', calls: 20, failures: 14, slow: 3, last_error: 'DEADLINE_EXCEEDED: deadline exceeded' });
+const open = (breaker) => ({ ...breaker, state: 'open', since: iso(Date.now() - 94_000), calls: 3, failures: 3, rejected: 512, probe_in_ms: 4200,
   changes: [trip(2_400_000), { ...trip(2_100_000), state: 'closed', last_error: '' }, trip(94_000)] });
 const leaders = () => [
-  { at: iso(Date.now() - 3_000_000), leader: 1, term: 40, after: null, vacant_ms: 0 },
-  { at: iso(Date.now() - 60_000), leader: 2, term: 41, after: 1, vacant_ms: 730 },
+  { at: iso(Date.now() - 3_000_000), leader: 1, term: 40, previous_leader: null, leaderless_ms: 0 },
+  { at: iso(Date.now() - 60_000), leader: 2, term: 41, previous_leader: 1, leaderless_ms: 730 },
 ];
 
-export async function playSession(page, play = null) {
+// Mocks a signed-in session. `faultState` returns the fault injection state; null disables fault
+// injection.
+export async function mockSession(page, faultState = null) {
   await page.route('**/admin/v1/session', (route) => route.fulfill({ status: 204 }));
-  await page.route('**/admin/v1/play', (route) => route.fulfill(play ? { json: play() }
-    : { status: 403, json: { code: 'not_for_breaking', title: 'This platform was not started to be broken', detail: 'People may buy here.' } }));
+  await page.route('**/admin/v1/play', (route) => route.fulfill(faultState ? { json: faultState() }
+    : { status: 403, json: { code: 'not_for_breaking', title: 'Fault injection is disabled on this platform', detail: 'Start a separate platform that has it enabled.' } }));
   await page.route('**/admin/v1/breakers', (route) => route.fulfill({ json: { items: [BREAKERS[0], open(BREAKERS[1]), open(BREAKERS[2]), ...BREAKERS.slice(3)] } }));
   await page.route('**/admin/v1/policy', (route) => route.fulfill({ json: { policy: { calls: { fraud: { checkout: { without_it: 'review' } } } } } }));
   await page.route('**/admin/v1/leaders', (route) => route.fulfill({ json: { items: leaders() } }));

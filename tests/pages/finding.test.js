@@ -1,100 +1,100 @@
-// From a shelf to a cart: searching, filtering, going back.
+// Tests of search, filters, back navigation, the book page and the cart.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { hasHeading, inCart, keptHere, visit } from './shopper.js';
+import { addToCart, hasHeading, storedState, visit } from './shopper.js';
 
-const line = (page) => page.getByLabel('Find a book');
+const searchBox = (page) => page.getByLabel('Find a book');
 
-test('a search follows each key, and finds what a word begins', async (t) => {
+test('search updates on each keystroke and matches word prefixes', async (t) => {
   const page = await visit(t);
-  await line(page).pressSequentially('urs', { delay: 60 });
+  await searchBox(page).pressSequentially('urs', { delay: 60 });
   await page.getByRole('link', { name: 'The Left Hand of Darkness' }).waitFor();
   assert.equal(new URL(page.url()).search, '?q=urs');
-  await line(page).pressSequentially('ula le guin');
+  await searchBox(page).pressSequentially('ula le guin');
   await page.waitForURL('**/?q=ursula+le+guin');
   await page.getByRole('link', { name: 'A Wizard of Earthsea' }).waitFor();
 });
 
-test('a filter says how many books it leaves, and keeps its word', async (t) => {
+test('a filter count equals the number of results', async (t) => {
   const page = await visit(t);
   const filter = page.getByRole('navigation', { name: 'Filters' }).getByRole('link', { name: /^French \d+$/ });
-  const promised = (await filter.textContent()).match(/\d+/)[0];
+  const expectedCount = (await filter.textContent()).match(/\d+/)[0];
   await filter.focus();
   await page.keyboard.press('Enter');
-  await page.getByText(`${promised} books`).waitFor();
-  assert.equal(await page.locator('#books .book').count(), +promised);
+  await page.getByText(`${expectedCount} books`).waitFor();
+  assert.equal(await page.locator('#books .book').count(), +expectedCount);
   assert.match(await page.evaluate(() => document.activeElement.textContent), /^French/);
   await page.getByRole('link', { name: /^French.*remove/ }).click();
   await page.waitForURL(/\/$/);
 });
 
-test('a server that counts is believed, and asked once', async (t) => {
+test('the total and filter counts come from a single request', async (t) => {
   const page = await visit(t, '/help');
-  const asked = [];
+  const requests = [];
   await page.route('**/v1/books?*', async (route) => {
-    asked.push(route.request().url());
-    const answer = await (await route.fetch()).json();
-    await route.fulfill({ json: { ...answer, total: 98765, counts: { language: [['en', 60000], ['fr', 5]], subject: [], max_price: [[1000, 12]], in_stock: [] } } });
+    requests.push(route.request().url());
+    const response = await (await route.fetch()).json();
+    await route.fulfill({ json: { ...response, total: 98765, counts: { language: [['en', 60000], ['fr', 5]], subject: [], max_price: [[1000, 12]], in_stock: [] } } });
   });
   await page.goto('/');
   await page.getByText('98765 books').waitFor();
   await page.getByRole('link', { name: 'Up to €10 12' }).waitFor();
-  assert.equal(asked.length, 1);
+  assert.equal(requests.length, 1);
 });
 
-test('where nothing is found, the page says which filter is in the way', async (t) => {
+test('empty results name the filter to remove', async (t) => {
   const page = await visit(t, '/?subject=computing&language=et');
-  await page.getByText('No book is all of that.').waitFor();
+  await page.getByText('No books match these filters.').waitFor();
   await page.getByRole('link', { name: 'Without “Estonian”' }).click();
   await page.locator('#books .book').first().waitFor();
 });
 
-test('going back leads to the same books at the same spot', async (t) => {
+test('Back restores the results and the scroll position', async (t) => {
   const page = await visit(t);
   await page.getByRole('button', { name: 'Show more' }).click();
-  const late = page.locator('#books .book a').nth(40);
-  await late.scrollIntoViewIfNeeded();
-  const title = await late.textContent();
-  const spot = await page.evaluate(() => scrollY);
-  await late.click();
+  const link = page.locator('#books .book a').nth(40);
+  await link.scrollIntoViewIfNeeded();
+  const title = await link.textContent();
+  const scrollPosition = await page.evaluate(() => scrollY);
+  await link.click();
   await hasHeading(page, title);
   assert.equal(await page.evaluate(() => scrollY), 0);
   await page.goBack();
-  await late.waitFor();
-  assert.equal(await late.textContent(), title);
-  assert.ok(Math.abs(await page.evaluate(() => scrollY) - spot) < 5);
+  await link.waitFor();
+  assert.equal(await link.textContent(), title);
+  assert.ok(Math.abs(await page.evaluate(() => scrollY) - scrollPosition) < 5);
 });
 
-test('a book leads to others, and says why', async (t) => {
+test('the book page lists similar books with reasons', async (t) => {
   const page = await visit(t, '/books/bk_0267');
-  const like = page.getByRole('region', { name: 'Like this one, and why' });
-  await like.getByText('By the same author').first().waitFor();
-  await like.getByRole('link', { name: 'The Dispossessed' }).click();
+  const similar = page.getByRole('region', { name: 'Similar books' });
+  await similar.getByText('By the same author').first().waitFor();
+  await similar.getByRole('link', { name: 'The Dispossessed' }).click();
   await hasHeading(page, 'The Dispossessed');
 });
 
-test('the cart outlives the browser, and gives back what was taken out', async (t) => {
+test('the cart survives a browser restart, and a removal can be undone', async (t) => {
   const page = await visit(t);
-  await inCart(page, 'Dune', 'Cosmos');
-  const kept = await page.context().storageState();
-  const later = await visit(t, '/cart', { storageState: kept });
-  await later.getByRole('button', { name: 'Remove Dune' }).click();
-  await later.getByText('Dune is out of your cart.').waitFor();
-  await later.keyboard.press('Enter');  // the focus is on the way back
-  await later.getByLabel('Copies of Dune').waitFor();
-  assert.deepEqual(await later.locator('.line h2').allTextContents(), ['Dune', 'Cosmos']);
-  await later.getByRole('button', { name: 'One copy more of Dune' }).click();
-  assert.equal(await later.getByLabel('Copies of Dune').inputValue(), '2');
-  await later.getByRole('link', { name: 'Cart 3' }).waitFor();
+  await addToCart(page, 'Dune', 'Cosmos');
+  const state = await page.context().storageState();
+  const reopened = await visit(t, '/cart', { storageState: state });
+  await reopened.getByRole('button', { name: 'Remove Dune' }).click();
+  await reopened.getByText('Dune was removed from your cart.').waitFor();
+  await reopened.keyboard.press('Enter');  // The undo button has the focus.
+  await reopened.getByLabel('Copies of Dune').waitFor();
+  assert.deepEqual(await reopened.locator('.line h2').allTextContents(), ['Dune', 'Cosmos']);
+  await reopened.getByRole('button', { name: 'One copy more of Dune' }).click();
+  assert.equal(await reopened.getByLabel('Copies of Dune').inputValue(), '2');
+  await reopened.getByRole('link', { name: 'Cart 3' }).waitFor();
 });
 
-test('a browser forgets what it keeps, and remembers when asked to', async (t) => {
+test('stored data can be cleared and restored', async (t) => {
   const page = await visit(t);
-  await inCart(page, 'Dune');
+  await addToCart(page, 'Dune');
   await page.getByRole('link', { name: 'How buying works' }).click();
-  await page.getByRole('button', { name: 'Forget it all in this browser' }).click();
-  await page.getByText('Nothing is kept here any more.').waitFor();
-  assert.deepEqual(await keptHere(page), { placed: [] });
+  await page.getByRole('button', { name: 'Remove my data from this browser' }).click();
+  await page.getByText('Your data has been removed from this browser.').waitFor();
+  assert.deepEqual(await storedState(page), { placed: [] });
   await page.getByRole('button', { name: 'Put it back' }).click();
   await page.getByRole('link', { name: 'Cart 1' }).waitFor();
 });

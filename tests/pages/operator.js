@@ -1,4 +1,4 @@
-// Somebody who keeps the shop running and has the token of BOOKSTORE_TOKEN_FILE.
+// Helpers for tests that use the admin console. The admin token is read from BOOKSTORE_TOKEN_FILE.
 import { readFileSync } from 'node:fs';
 import { visit } from './shopper.js';
 
@@ -6,14 +6,14 @@ export const TOKEN = () => readFileSync(process.env.BOOKSTORE_TOKEN_FILE ?? new 
 
 export async function signIn(test, options) {
   const page = await visit(test, '/console', options);
-  await page.getByLabel('Operators’ token').fill(TOKEN());
+  await page.getByLabel('Admin token').fill(TOKEN());
   await page.getByRole('button', { name: 'Sign in' }).click();
   await page.getByRole('button', { name: 'Sign out' }).waitFor();
   return page;
 }
 
-// On a platform that may be broken: `up --play`.
-export const play = (page) => page.evaluate(() => fetch('/admin/v1/play').then((answer) => answer.json()));
-export const act = (page, does) => page.evaluate((body) => fetch('/admin/v1/play', {
+// Read the fault injection state and post an action. The platform must run with `up --play`.
+export const faultState = (page) => page.evaluate(() => fetch('/admin/v1/play').then((response) => response.json()));
+export const postFaultAction = (page, action) => page.evaluate((body) => fetch('/admin/v1/play', {
   method: 'POST', headers: { 'Content-Type': 'application/json', 'Bookstore-Console': '1' }, body: JSON.stringify(body),
-}).then((answer) => answer.status), does);
+}).then((response) => response.status), action);

@@ -1,4 +1,4 @@
-// An order that is played, for states that a real one passes in a moment or meets once a year.
+// A mock order for the shop tests. It covers states that are brief or rare on a real platform.
 export const ID = 'ord_01KCW3Q8ZP4T6Y0N2M5R7V9XBD';
 const at = '2026-12-19T17:42:00Z';
 const line = (book_id, title, quantity, minor) => ({ book_id, title, quantity, unit_price: { currency: 'EUR', minor }, total: { currency: 'EUR', minor: minor * quantity } });
@@ -9,13 +9,15 @@ export const ORDER = {
 };
 export const MINE = { placed: [{ id: ID, at, key: 'k', to: ['أحمد بن خالد', 'Donaudampfschifffahrtsgesellschaftsstraße 12', '10117', 'Berlin', 'Germany'] }] };
 
-// `now` is the order as the server has it at each question. There are no events: the page asks again.
-export async function play(page, now) {
+// Mocks the order's routes. `current()` returns the order at each request. The event stream returns
+// 404, so the page falls back to long polling.
+export async function mockOrder(page, current) {
   await page.route(`**/v1/orders/${ID}`, async (route) => {
     const known = route.request().headers()['if-none-match'];
-    const { version } = now();
-    for (let waited = 0; known === `"${version}"` && now().version === version && waited < 5000; waited += 50) await new Promise((resolve) => { setTimeout(resolve, 50); });
-    await route.fulfill({ json: now(), headers: { ETag: `"${now().version}"` } }).catch(() => {});  // the page may be gone
+    const { version } = current();
+    for (let waited = 0; known === `"${version}"` && current().version === version && waited < 5000; waited += 50) await new Promise((resolve) => { setTimeout(resolve, 50); });
+    // The page may have closed.
+    await route.fulfill({ json: current(), headers: { ETag: `"${current().version}"` } }).catch(() => {});
   });
   await page.route(`**/v1/orders/${ID}/events`, (route) => route.fulfill({ status: 404, json: {} }));
 }

@@ -1,11 +1,12 @@
-// The shop is held up, and the shopper does not sit still: nothing is bought that the page no longer shows.
+// Tests of a delayed checkout that the shopper stops, leaves or changes (ADR 53). The browser must
+// never order anything that the page no longer shows.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { DECLINED, accessible, buy, fillIn, hasHeading, keptHere, launch, newCard, toCheckout, visit } from './shopper.js';
+import { DECLINED, accessible, buy, fillIn, hasHeading, launch, newCard, storedState, toCheckout, visit } from './shopper.js';
 
-// Every order is refused until `shop.open`. Questions about a key reach the real server.
-async function heldUp(t, at) {
-  const page = at ?? await toCheckout(t);
+// Submits a checkout that gets 503 until `shop.open` is set. Status queries reach the real server.
+async function submitWhileUnavailable(t, existingPage) {
+  const page = existingPage ?? await toCheckout(t);
   const shop = { open: false, orders: [] };
   await page.route('**/v1/checkout', (route) => {
     if (route.request().method() === 'GET') return route.continue();
@@ -18,19 +19,19 @@ async function heldUp(t, at) {
   return { page, shop };
 }
 
-// The order has left the browser, and reaches the shop at `arrive()`.
-async function onItsWay(t, fields) {
+// Submits a checkout and holds its request in flight until `arrive()` is called.
+async function submitAndHoldRequest(t, fields) {
   const page = await toCheckout(t, { fields });
-  let leave;
-  const left = new Promise((resolve) => { leave = resolve; });
-  await page.route('**/v1/checkout', (route) => (route.request().method() === 'GET' ? route.continue() : leave(route)));
+  let onRequest;
+  const intercepted = new Promise((resolve) => { onRequest = resolve; });
+  await page.route('**/v1/checkout', (route) => (route.request().method() === 'GET' ? route.continue() : onRequest(route)));
   await buy(page).click();
-  const route = await left;
+  const route = await intercepted;
   return { page, request: route.request(), arrive: () => route.continue() };
 }
 
-const stopped = (page) => page.getByText('We have stopped trying. Nothing was ordered.').waitFor();
-const notPlaced = (page) => page.getByText('Your order was not placed, and nothing was charged.').waitFor();
+const waitUntilStopped = (page) => page.getByText('We have stopped trying. Nothing was ordered.').waitFor();
+const waitUntilNotPlaced = (page) => page.getByText('Your order was not placed, and nothing was charged.').waitFor();
 const stop = (page) => page.getByRole('button', { name: 'Stop trying' }).click();
 const deliver = (page, request) => page.request.post('/v1/checkout', { headers: request.headers(), data: request.postData() });
 
@@ -42,21 +43,21 @@ async function anotherTab(page, path) {
 
 const toCart = (page) => page.getByRole('link', { name: 'Back to the cart' }).click();
 
-test('who leaves the checkout does not buy behind their back', async (t) => {
-  const { page, shop } = await heldUp(t);
+test('leaving the checkout stops the retries', async (t) => {
+  const { page, shop } = await submitWhileUnavailable(t);
   await toCart(page);
   await hasHeading(page, 'Cart');
   shop.open = true;
-  await notPlaced(page);
+  await waitUntilNotPlaced(page);
   assert.deepEqual(shop.orders, []);
-  assert.equal((await keptHere(page)).cart.items.length, 1);
+  assert.equal((await storedState(page)).cart.items.length, 1);
 });
 
-test('an address is corrected after a stop, and the order goes there', async (t) => {
-  const { page, shop } = await heldUp(t);
+test('an address corrected after a stop is used for the order', async (t) => {
+  const { page, shop } = await submitWhileUnavailable(t);
   assert.equal(await page.getByLabel('Street and number').isDisabled(), true);
   await stop(page);
-  await stopped(page);
+  await waitUntilStopped(page);
   shop.open = true;
   await fillIn(page, { 'Street and number': '99 Corrected Road' });
   await buy(page).click();
@@ -65,41 +66,41 @@ test('an address is corrected after a stop, and the order goes there', async (t)
   assert.match(JSON.stringify(shop.orders), /99 Corrected Road/);
 });
 
-test('a cart that is changed in another tab is not bought as it was', async (t) => {
-  const { page } = await heldUp(t);
+test('changing the cart in another tab stops the attempt', async (t) => {
+  const { page } = await submitWhileUnavailable(t);
   const other = await anotherTab(page, '/cart');
   await other.getByLabel('Copies of Dune').fill('2');
   await other.keyboard.press('Tab');
-  await stopped(page);
+  await waitUntilStopped(page);
   await page.getByText('Your cart was changed meanwhile.').waitFor();
-  await notPlaced(other);
+  await waitUntilNotPlaced(other);
 });
 
-test('a laptop that is opened the next day does not buy', async (t) => {
-  const { page } = await heldUp(t);
+test('an attempt does not resume after a day of suspension', async (t) => {
+  const { page } = await submitWhileUnavailable(t);
   await page.clock.setFixedTime(Date.now() + 86_400_000);
-  await stopped(page);
+  await waitUntilStopped(page);
 });
 
-test('an order that could not be called back is told on every page, and takes only its own books', async (t) => {
-  const { page, arrive } = await onItsWay(t);
+test('an order that arrives late is announced and removes only its own books from the cart', async (t) => {
+  const { page, arrive } = await submitAndHoldRequest(t);
   await toCart(page);
-  await page.getByText('An order of yours has had no answer yet.').waitFor();
+  await page.getByText('Your order has not been confirmed yet.').waitFor();
   await page.getByLabel('Copies of Dune').fill('3');
   await page.keyboard.press('Tab');
   await arrive();
-  const told = page.getByText('Your order reached us after you had left the checkout.');
-  await told.waitFor();
-  assert.equal((await keptHere(page)).cart.items[0].quantity, 2);
+  const alert = page.getByText('Your order reached us after you had left the checkout.');
+  await alert.waitFor();
+  assert.equal((await storedState(page)).cart.items[0].quantity, 2);
   await page.goto('/cart/checkout');
   await page.getByRole('link', { name: 'See what you ordered' }).click();
   await hasHeading(page, 'Paid, and ready to go out.');
   await page.getByRole('link', { name: /^Cart/ }).click();
   await hasHeading(page, 'Cart');
-  assert.equal(await told.count(), 0);
+  assert.equal(await alert.count(), 0);
 });
 
-test('a stop after a lost answer finds the order', async (t) => {
+test('a stop after a lost response finds the order', async (t) => {
   const page = await toCheckout(t);
   await page.route('**/v1/checkout', async (route) => {
     if (route.request().method() === 'GET') return route.continue();
@@ -111,28 +112,28 @@ test('a stop after a lost answer finds the order', async (t) => {
   await hasHeading(page, 'Paid, and ready to go out.');
 });
 
-test('a reload that overtakes its order waits for it', async (t) => {
-  const { page, request } = await onItsWay(t);
-  await Promise.all([page.waitForResponse((answer) => answer.url().endsWith('/v1/checkout') && answer.status() === 404), page.reload()]);
+test('a status query that overtakes the order request is repeated', async (t) => {
+  const { page, request } = await submitAndHoldRequest(t);
+  await Promise.all([page.waitForResponse((response) => response.url().endsWith('/v1/checkout') && response.status() === 404), page.reload()]);
   await deliver(page, request);
   await hasHeading(page, 'Paid, and ready to go out.');
 });
 
-test('who goes to another site and comes back has not bought', async (t) => {
+test('a page restored from the back/forward cache does not resume sending', async (t) => {
   const using = await launch({ ignoreDefaultArgs: ['--disable-back-forward-cache'] });
-  const at = await toCheckout(t, { options: { using } }).finally(() => t.after(() => using.close()));
-  const { page, shop } = await heldUp(t, at);
+  const existingPage = await toCheckout(t, { options: { using } }).finally(() => t.after(() => using.close()));
+  const { page, shop } = await submitWhileUnavailable(t, existingPage);
   await page.goto('/healthz');
   shop.open = true;
-  // Playwright loses sight of a page that comes out of that cache.
+  // Playwright cannot track a page restored from the back/forward cache, so check in another tab.
   const other = await anotherTab(page, '/help');
   await page.evaluate(() => history.back());
-  await notPlaced(other);
+  await waitUntilNotPlaced(other);
   assert.deepEqual(shop.orders, []);
 });
 
-test('a second tab shows what the first one is sending, and follows it to the order', async (t) => {
-  const { page, shop } = await heldUp(t);
+test('a second tab shows the pending attempt and redirects to the order', async (t) => {
+  const { page, shop } = await submitWhileUnavailable(t);
   const other = await anotherTab(page, '/cart/checkout');
   await other.getByText('Another tab is placing this order.').waitFor();
   await other.getByText(/Ada Reader, \d+ Lombard Street/).waitFor();
@@ -142,24 +143,24 @@ test('a second tab shows what the first one is sending, and follows it to the or
   assert.equal(shop.orders.length, 1);
 });
 
-test('a stop in one tab stops all', async (t) => {
-  const { page } = await heldUp(t);
+test('a stop in one tab applies to all tabs', async (t) => {
+  const { page } = await submitWhileUnavailable(t);
   const other = await anotherTab(page, '/cart/checkout');
   await stop(other);
-  await Promise.all([stopped(page), stopped(other)]);
+  await Promise.all([waitUntilStopped(page), waitUntilStopped(other)]);
 });
 
-test('a tab that died without a word is not waited for for ever', async (t) => {
-  const { page } = await heldUp(t);
-  const asItWas = await keptHere(page);
-  const other = await visit(t, '/cart', { kept: asItWas });
+test('the attempt of a crashed tab is resolved when its lease expires', async (t) => {
+  const { page } = await submitWhileUnavailable(t);
+  const state = await storedState(page);
+  const other = await visit(t, '/cart', { kept: state });
   await other.getByText('Another tab is placing your order.').waitFor();
   await other.clock.setFixedTime(Date.now() + 60_000);
-  await notPlaced(other);
+  await waitUntilNotPlaced(other);
 });
 
 test('any page finds the order of a closed tab, with the address that was sent', async (t) => {
-  const { page, request } = await onItsWay(t);
+  const { page, request } = await submitAndHoldRequest(t);
   const other = await anotherTab(page, '/orders');
   await other.getByText('Another tab is placing your order.').waitFor();
   await deliver(other, request);
@@ -169,18 +170,18 @@ test('any page finds the order of a closed tab, with the address that was sent',
   await other.getByText('Lombard Street').waitFor();
 });
 
-test('a checkout that waits shows what was sent, whatever becomes of the cart', async (t) => {
-  const { page } = await onItsWay(t);
-  const sent = await page.getByLabel('What you buy').innerText();
+test('a pending checkout shows the submitted lines after the cart changes', async (t) => {
+  const { page } = await submitAndHoldRequest(t);
+  const sent = await page.getByLabel('Order summary').innerText();
   const other = await anotherTab(page, '/cart');
   await other.getByLabel('Copies of Dune').fill('4');
   await other.keyboard.press('Tab');
   await page.getByText('We are finding out').waitFor();
-  assert.equal(await page.getByLabel('What you buy').innerText(), sent);
+  assert.equal(await page.getByLabel('Order summary').innerText(), sent);
 });
 
-test('a shop that says nothing can be stopped, and the stop promises no more than it can', async (t) => {
-  const { page, arrive } = await onItsWay(t);
+test('a stop with a request in flight warns that the order may still be placed', async (t) => {
+  const { page, arrive } = await submitAndHoldRequest(t);
   await page.getByText('This takes longer than usual.').waitFor();
   await stop(page);
   await page.getByText('may still become an order, and is then charged').waitFor();
@@ -188,35 +189,35 @@ test('a shop that says nothing can be stopped, and the stop promises no more tha
   await hasHeading(page, 'Paid, and ready to go out.');
 });
 
-test('the refusal of the first card is not taken for that of the second', async (t) => {
+test('the decline of the first card is not attributed to the second attempt', async (t) => {
   const page = await toCheckout(t, { fields: { 'Card number': newCard(DECLINED) } });
   await buy(page).click();
   await page.getByRole('link', { name: 'Pay with another card' }).click();
   await fillIn(page, { 'Card number': newCard(), 'Valid until': '1230', 'Security code': '123' });
-  await heldUp(t, page);
+  await submitWhileUnavailable(t, page);
   await stop(page);
-  await stopped(page);
+  await waitUntilStopped(page);
 });
 
-test('a bank that says no is heard on any page, and its order knows when it was made up for', async (t) => {
-  const { page, arrive } = await onItsWay(t, { 'Card number': newCard(DECLINED) });
+test('a decline is announced on any page, and the failed order mentions the reorder', async (t) => {
+  const { page, arrive } = await submitAndHoldRequest(t, { 'Card number': newCard(DECLINED) });
   await toCart(page);
   await arrive();
-  await page.getByText('Your order did not work out, and nothing was charged for it.').waitFor();
+  await page.getByText('Your order could not be completed, and nothing was charged for it.').waitFor();
   assert.equal(await page.getByLabel('Copies of Dune').inputValue(), '1');
   await page.unroute('**/v1/checkout');
   await page.getByRole('link', { name: 'Check out' }).click();
   await fillIn(page, { 'Card number': newCard(), 'Valid until': '1230', 'Security code': '123' });
   await buy(page).click();
   await hasHeading(page, 'Paid, and ready to go out.');
-  await page.getByText('An earlier order did not work out').waitFor();
+  await page.getByText('An earlier order could not be completed').waitFor();
   await page.getByRole('link', { name: 'See why' }).click();
   await page.getByText('You have ordered these books again since.').waitFor();
   assert.doesNotMatch(await page.locator('main').innerText(), /back in the cart|another card/);
 });
 
-test('a slip in a form that was left is not called a fault of the shop', async (t) => {
-  const { page, arrive } = await onItsWay(t, { 'Card number': '4242424242424241' });
+test('a card error after leaving the checkout is reported as a card error', async (t) => {
+  const { page, arrive } = await submitAndHoldRequest(t, { 'Card number': '4242424242424241' });
   await toCart(page);
   await arrive();
   await page.getByRole('link', { name: 'See why' }).click();

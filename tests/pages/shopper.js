@@ -1,12 +1,12 @@
-// A browser with somebody in front of it, and what they do in every story.
-// BOOKSTORE_URL names the running platform, CHROMIUM the browser.
+// Playwright helpers for the browser tests: they open the shop and act as a shopper. BOOKSTORE_URL
+// is the URL of a running platform and CHROMIUM the path of the browser.
 import { execFileSync } from 'node:child_process';
 import assert from 'node:assert/strict';
 import { after, before } from 'node:test';
 import { AxeBuilder } from '@axe-core/playwright';
 import { chromium } from 'playwright-core';
 
-const SHOP = process.env.BOOKSTORE_URL ?? 'http://localhost:8080';
+const BASE_URL = process.env.BOOKSTORE_URL ?? 'http://localhost:8080';
 const executablePath = process.env.CHROMIUM ?? execFileSync('sh', ['-c', 'command -v chromium'], { encoding: 'utf8' }).trim();
 
 let browser;
@@ -14,21 +14,23 @@ export const launch = (options) => chromium.launch({ executablePath, args: ['--d
 before(async () => { browser = await launch(); });
 after(() => browser.close());
 
-// Somebody who has never been here, or whose browser has `kept` something; `before` gets the page while it
-// is still empty. A page that throws, or that breaks its own Content-Security-Policy, fails the story.
+// Opens `path` in a new browser context and returns the page. `kept` is the initial localStorage
+// state, `before` is called with the page before navigation, and `using` selects another browser.
+// An uncaught exception or a Content-Security-Policy violation fails the test.
 export async function visit(test, path = '/', { kept, before: prepare, using = browser, ...options } = {}) {
-  const from = `10.${number() % 250}.${number() % 250}.${number() % 250}`;  // the platform believes its own machine
-  const context = await using.newContext({ baseURL: SHOP, extraHTTPHeaders: { 'X-Forwarded-For': from }, viewport: { width: 1280, height: 900 }, locale: 'en-IE', reducedMotion: 'reduce',
-    ...kept && { storageState: { cookies: [], origins: [{ origin: new URL(SHOP).origin, localStorage: [{ name: 'bookstore', value: JSON.stringify(kept) }] }] } },
+  // The platform trusts X-Forwarded-For from localhost.
+  const clientAddress = `10.${randomNumber() % 250}.${randomNumber() % 250}.${randomNumber() % 250}`;
+  const context = await using.newContext({ baseURL: BASE_URL, extraHTTPHeaders: { 'X-Forwarded-For': clientAddress }, viewport: { width: 1280, height: 900 }, locale: 'en-IE', reducedMotion: 'reduce',
+    ...kept && { storageState: { cookies: [], origins: [{ origin: new URL(BASE_URL).origin, localStorage: [{ name: 'bookstore', value: JSON.stringify(kept) }] }] } },
     ...options,
   });
   context.setDefaultTimeout(10_000);
-  const complaints = [];
-  context.on('weberror', (error) => complaints.push(error.error().stack));
-  context.on('console', (message) => { if (message.text().includes('Content Security Policy')) complaints.push(message.text()); });
+  const pageErrors = [];
+  context.on('weberror', (error) => pageErrors.push(error.error().stack));
+  context.on('console', (message) => { if (message.text().includes('Content Security Policy')) pageErrors.push(message.text()); });
   test.after(async () => {
     await context.close();
-    assert.deepEqual(complaints, []);
+    assert.deepEqual(pageErrors, []);
   });
   const page = await context.newPage();
   await prepare?.(page);
@@ -36,7 +38,7 @@ export async function visit(test, path = '/', { kept, before: prepare, using = b
   return page;
 }
 
-export async function inCart(page, ...titles) {
+export async function addToCart(page, ...titles) {
   for (const title of titles) {
     await page.goto(`/?${new URLSearchParams({ q: title })}`);
     await page.getByRole('link', { name: title, exact: true }).first().click();
@@ -45,14 +47,14 @@ export async function inCart(page, ...titles) {
   }
 }
 
-// Somebody new each time, as the fraud rules count.
-const number = () => Math.floor(Math.random() * 1e9);
-export const ada = () => ({
-  'E-mail': `ada.${number()}@example.org`, 'Full name': 'Ada Reader', Country: 'IE', 'Street and number': `${number() % 900} Lombard Street`,
+// Each shopper gets random details, because the fraud rules count orders that share them.
+const randomNumber = () => Math.floor(Math.random() * 1e9);
+export const newShopper = () => ({
+  'E-mail': `ada.${randomNumber()}@example.org`, 'Full name': 'Ada Reader', Country: 'IE', 'Street and number': `${randomNumber() % 900} Lombard Street`,
   'Town or city': 'Dublin', Eircode: 'D02 AF30', 'Card number': newCard(), 'Valid until': '1230', 'Security code': '123',
 });
 
-// By label, as a person finds a field. Tests type at once what a person types key by key.
+// Fills fields by label. Sets each value at once, without individual key events.
 export async function fillIn(page, fields) {
   for (const [label, value] of Object.entries(fields)) {
     const field = page.getByLabel(label);
@@ -61,14 +63,17 @@ export async function fillIn(page, fields) {
   }
 }
 
+// Returns the locator of the order button.
 export const buy = (page) => page.getByRole('button', { name: /^Buy for/ });
 
+// Opens the shop, adds `titles` to the cart and fills in the checkout form. `fields` overrides
+// individual values and `options` is passed to visit().
 export async function toCheckout(test, { titles = ['Dune'], fields = {}, options } = {}) {
   const page = await visit(test, '/', options);
-  await inCart(page, ...titles);
+  await addToCart(page, ...titles);
   await page.getByRole('link', { name: 'Go to the cart' }).click();
   await page.getByRole('link', { name: 'Check out' }).click();
-  await fillIn(page, { ...ada(), ...fields });
+  await fillIn(page, { ...newShopper(), ...fields });
   return page;
 }
 
@@ -78,16 +83,16 @@ export async function hasHeading(page, text) {
   await page.getByRole('heading', { level: 1, name: text }).waitFor();
 }
 
-// What axe-core finds, as a list that a person can read.
+// Returns the axe-core violations as readable strings; empty if there are none.
 export async function accessible(page) {
   const { violations } = await new AxeBuilder({ page }).analyze();
   return violations.flatMap(({ id, nodes }) => nodes.map(({ target, failureSummary }) => `${id}: ${target} ${failureSummary}`));
 }
 
-export const keptHere = (page) => page.evaluate(() => JSON.parse(localStorage.getItem('bookstore') ?? '{}'));
+export const storedState = (page) => page.evaluate(() => JSON.parse(localStorage.getItem('bookstore') ?? '{}'));
 
-// A Visa number that nobody had before: the fraud rules count cards. With a scenario of the sandbox
-// (src/services/payment/README.md) it is one of those cards.
+// Returns a random Visa number, because the fraud rules count orders per card. `scenario` selects a
+// scenario of the payment sandbox (src/services/payment/README.md).
 export function newCard(scenario = '') {
   const digits = scenario ? `40000099${scenario}` : '424242';
   const body = digits + Array.from({ length: 15 - digits.length }, () => Math.floor(Math.random() * 10)).join('');

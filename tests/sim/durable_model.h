@@ -9,29 +9,36 @@
 
 namespace bookstore::sim {
 
-// What one node's disk has acknowledged, kept by the simulator beside it: hard state and the terms
-// of the log. It outlives crashes, so it knows what a restart must find.
+// A reference model of the data that one node's disk has acknowledged: the hard state and the term
+// of each log entry. The simulator keeps it across crashes and compares it with the state that a
+// restart recovers.
 class DurableModel {
  public:
+  // Replaces the model with the contents of `storage`.
   void take(const raft::Storage& storage);
+  // Applies a write that the disk has acknowledged.
   void write(const order_executor::GroupLog::Write& write);
+  // Drops the entries up to and including `to`.
   void compact(raft::Index to);
-  // The log was damaged, `found` is left. Others go on counting on what was there.
+  // Records that corruption has reduced the log to `found`. The previous contents stay visible to
+  // contains(), because other nodes still rely on their acknowledgement.
   void damaged(DurableModel found);
   bool is_damaged() const { return lost_ != nullptr; }
 
   const raft::HardState& hard_state() const { return hard_; }
   raft::Index last() const { return before_.index + terms_.size(); }
-  // The highest entry that was there at any moment of the last write, also where the same write
-  // replaced it: it was acknowledged to another leader, whose answer waited for this write.
+  // Returns the highest index that existed at any point during the last write, even if the same
+  // write replaced that entry. The acknowledgement of such an entry to an earlier leader is sent
+  // only after this write.
   raft::Index reach() const { return reach_; }
-  // The entry, or a snapshot that stands for it; or it was there when it was acknowledged.
+  // Returns true if the entry is in the log, is covered by the snapshot, or was present before the
+  // log was corrupted.
   bool holds(raft::EntryId id) const;
   std::optional<raft::Term> term(raft::Index index) const;
 
-  // What of this is missing in `found`, up to and including entry `until`; empty: nothing. A
-  // snapshot proves that its entries are committed, often alone: once it is damaged, `needs_commit`
-  // is false.
+  // Describes the first item of this model, up to and including entry `until`, that `found` lacks.
+  // Returns an empty string if nothing is missing. A snapshot is often the only proof that its
+  // entries are committed, so `needs_commit` must be false if the snapshot was corrupted.
   std::string missing_in(const DurableModel& found, raft::Index until, bool needs_commit) const;
 
  private:
@@ -39,7 +46,7 @@ class DurableModel {
   raft::EntryId before_;
   std::vector<raft::Term> terms_;
   raft::Index reach_ = 0;
-  std::shared_ptr<const DurableModel> lost_;  // before the damage
+  std::shared_ptr<const DurableModel> lost_;  // The model before the corruption.
 };
 
 }  // namespace bookstore::sim

@@ -30,13 +30,13 @@ void draw_group(base::Random& random, Environment& e) {
   e.options.max_inflight_messages = chance(random, 3) ? 1 + random.below(4) : 64;
   e.options.step_down_on_removal = chance(random, 2);
   e.options.pre_vote = !chance(random, 4);
-  // Without either a removed node may depose leaders for ever.
+  // With neither pre-vote nor check-quorum, a removed node can depose leaders indefinitely.
   e.options.check_quorum = !e.options.pre_vote || !chance(random, 4);
   e.segment_size = between(random, 2, 48) << 10;
   e.snapshot_every = chance(random, 3) ? between(random, 8, 40) : between(random, 50, 500);
   e.kept_entries = random.below(e.snapshot_every);
-  // Each piece waits for its answer: an order machine's snapshot in pieces of 32 bytes would take
-  // longer than the log behind it is kept.
+  // Each chunk waits for its acknowledgement. With 32-byte chunks, transferring a snapshot of the
+  // order state machine would take longer than the log after it is retained.
   const uint64_t pieces = e.machine == MachineKind::kOrders ? 20 : 1;
   e.chunk_bytes = pieces * between(random, 32, 2'000);
 }
@@ -54,8 +54,8 @@ void draw_network(base::Random& random, Environment& e) {
   e.payload_max = chance(random, 4) ? 600 : 40;
 }
 
-// Each environment has some kinds of faults, dense, and lacks others: a kind that is always there
-// hides what only happens without it.
+// Swarm testing: each environment enables a random subset of the fault kinds at a high rate,
+// because a kind that is always enabled masks the bugs that occur only without it.
 void draw_faults(base::Random& random, Environment& e) {
   for (uint64_t& every : e.fault_every_us) {
     every = chance(random, 2) ? 0 : between(random, 1, 12) * kSecond;
@@ -70,8 +70,8 @@ const char* name_of(Fault fault) {
                                            "partition",     "one-way link",
                                            "clogged link",  "slow disk",
                                            "sync error",    "full disk",
-                                           "bit flip",      "lying disk",
-                                           "member change", "leadership transfer",
+                                           "bit flip",      "lost or misdirected write",
+                                           "membership change", "leadership transfer",
                                            "unreachable",   "clock step"};
   return kNames[static_cast<size_t>(fault)];
 }
@@ -86,11 +86,11 @@ Environment draw_environment(base::Random& random) {
 
 std::string Environment::to_string() const {
   std::string text = absl::StrCat(
-      founders, " founders of ", universe, " nodes, ",
-      machine == MachineKind::kOrders ? "order machine" : "hash machine", ", election ",
+      founders, " initial voters of ", universe, " nodes, ",
+      machine == MachineKind::kOrders ? "order state machine" : "hash state machine", ", election ",
       options.election_ticks, " ticks, pre_vote ", options.pre_vote, ", check_quorum ",
       options.check_quorum, ", snapshot every ", snapshot_every, " entries (", kept_entries,
-      " kept), segments of ", segment_size, " B, chunks of ", chunk_bytes, " B; ",
+      " retained), segments of ", segment_size, " B, chunks of ", chunk_bytes, " B; ",
       absl::StrFormat("loss %.1f%%, duplication %.1f%%, delay %.1f ms, tail %.1f%%, sync %.1f ms",
                       loss * 100, duplication * 100, static_cast<double>(delay_us) / 1000,
                       tail * 100, static_cast<double>(sync_us) / 1000),

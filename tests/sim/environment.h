@@ -12,35 +12,36 @@ namespace bookstore::sim {
 inline constexpr uint64_t kMs = 1'000;
 inline constexpr uint64_t kSecond = 1'000 * kMs;
 
-// The faults that the world can do to the group, each with the mean time between two of them for
-// the whole group; 0: not in this environment.
+// The kinds of faults that Simulation injects.
 enum class Fault : uint8_t {
-  kCrash,         // power loss; later a restart
-  kCrashInWrite,  // at a step of a write of the disk
-  kProcessDeath,  // the process dies, the machine does not: the page cache stays
-  kPause,         // the process stands still, clocks and network go on
-  kPartition,     // two sides, for a while
-  kOneWayLink,    // one direction of one link
-  kClog,          // a link delivers nothing for a while, then all of it
-  kSlowDisk,      // syncs take up to five seconds, for a while
-  kSyncError,     // one sync fails, the next says that all is well
-  kFullDisk,      // for a while
-  kBitFlip,       // one byte of a file that is at rest
-  kLyingDisk,     // a write that is acknowledged and lost, or goes elsewhere; then a crash
-  kMemberChange,  // a proposal to change the group
-  kTransfer,      // leadership is handed over
-  kUnreachable,   // a transport gives a peer up
-  kClockStep,     // a clock's rate changes
+  kCrash,  // Power loss, followed later by a restart.
+  kCrashInWrite,  // Power loss partway through a disk write.
+  kProcessDeath,  // The process crashes but the host does not, so the page cache survives.
+  kPause,  // The process is suspended while time and the network advance.
+  kPartition,  // A temporary partition into two sides.
+  kOneWayLink,  // One direction of one link drops messages.
+  kClog,  // A link delays all messages for a while, then delivers them.
+  kSlowDisk,  // Syncs temporarily take up to five seconds.
+  kSyncError,  // One sync fails and the next one succeeds.
+  kFullDisk,  // The disk is temporarily full.
+  kBitFlip,  // Corrupts bytes of a file while its node is down.
+  kLyingDisk,  // An acknowledged write is lost or misdirected.
+  kMemberChange,  // A membership change is proposed.
+  kTransfer,  // Leadership is transferred.
+  kUnreachable,  // The transport reports a peer as unreachable.
+  kClockStep,  // A node's clock rate changes.
 };
 constexpr int kFaults = 16;
 const char* name_of(Fault fault);
 
+// The state machine that the cluster replicates (state_machines.h).
 enum class MachineKind : uint8_t { kHash, kOrders };
 
-// Everything that one seed decides before anything happens: the group, its options, its world.
+// The randomised configuration of one Simulation, derived from the seed: the cluster, its options,
+// the network, the workload and the fault rates.
 struct Environment {
-  size_t founders = 3;  // 1 … 7
-  size_t universe = 3;  // nodes that exist; the rest may become members
+  size_t founders = 3;  // 1 to 7.
+  size_t universe = 3;  // All nodes, including those that may join later.
   raft::Options options;
   MachineKind machine = MachineKind::kHash;
   uint64_t segment_size = 0;
@@ -48,23 +49,25 @@ struct Environment {
   uint64_t kept_entries = 0;
   uint64_t chunk_bytes = 0;
 
-  // Network, per message.
+  // Network behaviour; the probabilities are per message.
   double loss = 0;
   double duplication = 0;
   double chunk_corruption = 0;
-  uint64_t delay_us = 0;    // mean
-  double tail = 0;          // how often a message takes ten to a hundred times as long
-  uint64_t sync_us = 0;     // mean time of a write
-  double clock_spread = 0;  // tick lengths differ by this factor at most
+  uint64_t delay_us = 0;  // Mean message delay.
+  double tail = 0;  // Probability of a delay that is 10 to 100 times longer.
+  uint64_t sync_us = 0;  // Mean duration of a write.
+  double clock_spread = 0;  // Maximum relative deviation of a node's tick length.
 
   uint64_t proposal_every_us = 0;
   uint64_t read_every_us = 0;
   uint64_t payload_max = 0;
+  // Mean interval between faults of each kind, cluster-wide; 0 disables the kind.
   uint64_t fault_every_us[kFaults] = {};
 
   std::string to_string() const;
 };
 
+// Returns a random environment.
 Environment draw_environment(base::Random& random);
 
 }  // namespace bookstore::sim

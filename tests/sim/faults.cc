@@ -1,4 +1,4 @@
-// What the world does to the group.
+// Fault injection for Simulation.
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
@@ -29,7 +29,7 @@ void Simulation::strike(Fault fault) {
   if (node == nullptr) return;
   const raft::NodeId other = 1 + random_.below(environment_.universe);
   const uint64_t until = now_us_ + (100 + random_.below(6'000)) * kMs;
-  trace_.event(now_us_, "struck", node->id, other, until);
+  trace_.event(now_us_, "fault target", node->id, other, until);
   switch (fault) {
     case Fault::kCrash:
       stop(*node, true);
@@ -74,12 +74,13 @@ void Simulation::strike(Fault fault) {
   }
 }
 
-// Two sides that do not hear each other, or only one of them; sometimes somebody stands on both.
+// Splits the nodes into two sides, in both directions or in one. Sometimes a bridge node stays
+// connected to both sides.
 void Simulation::partition() {
   const uint64_t until = now_us_ + (200 + random_.below(8'000)) * kMs;
   uint64_t side = random_.next();
   const Node* leader = believed_leader();
-  // A leader alone, that goes on believing in itself, is the hardest case.
+  // The hardest case is an isolated leader that has not stepped down yet.
   if (leader != nullptr && random_.below(3) == 0) side = uint64_t{1} << leader->id;
   const raft::NodeId bridge = random_.below(environment_.universe * 2);
   const bool one_way = random_.below(4) == 0;
@@ -92,7 +93,8 @@ void Simulation::partition() {
   }
 }
 
-// Who knows nothing yet gets no vote: it would use none (order_executor/replication/membership.h).
+// Returns true if `id` may become a voter. A node without entries may not, because it would abstain
+// from elections (order_executor/replication/membership.h).
 static bool has_entries(const raft::Core& core, raft::NodeId id) {
   if (core.tracker().config().voters.contains(id)) return true;
   const auto& progress = core.tracker().progress();
@@ -103,13 +105,14 @@ static bool has_entries(const raft::Core& core, raft::NodeId id) {
 void Simulation::change_members() {
   Node* node = pick(true);
   if (node == nullptr) return;
-  // An operator who shrinks a group around a damaged copy can make that copy indispensable.
+  // Shrinking the cluster while a replica is corrupt could make that replica necessary for a
+  // quorum.
   for (const auto& [id, other] : nodes_) {
     if (other.damaged || other.doubts) return;
   }
   raft::ConfChange change;
   change.transition = static_cast<raft::Transition>(random_.below(3));
-  const uint64_t count = random_.below(4);  // none: leave a joint configuration
+  const uint64_t count = random_.below(4);  // An empty change leaves a joint configuration.
   for (uint64_t i = 0; i < count; ++i) {
     const raft::NodeId id = 1 + random_.below(environment_.universe);
     constexpr raft::ConfChangeKind kKinds[] = {
@@ -127,8 +130,8 @@ void Simulation::change_members() {
   settle(*node);
 }
 
-// A copy that is damaged counts as failed until it is repaired. No more of them than the group can
-// do without, in whatever configuration any member may be.
+// Returns true if every configuration that any node has applied keeps its quorum after one more
+// replica is lost. A corrupt replica counts as lost until it is repaired.
 bool Simulation::may_lose_another() const {
   const auto lost = [this](raft::NodeId id) {
     const auto found = nodes_.find(id);
@@ -162,7 +165,7 @@ void Simulation::flip_bit() {
     const std::string contents = node->disk->contents(name);
     const size_t end = contents.find_last_not_of('\0') + 1;
     for (uint64_t flips = 1 + random_.below(3); flips > 0 && end > 0; --flips) {
-      // Half of them where something was written lately.
+      // Half of the flips hit recently written data.
       const uint64_t at = random_.below(2) == 0
                               ? random_.below(end)
                               : end - 1 - random_.below(std::min<size_t>(end, 400));
@@ -180,7 +183,7 @@ void Simulation::lie() {
   if (node == nullptr || node->disk->has_lied() || !may_lose_another()) return;
   node->disk->lie_about_next_write(random_.below(2) == 0 ? SimulatedDisk::Lie::kLost
                                                          : SimulatedDisk::Lie::kMisdirected);
-  trace_.event(now_us_, "lie", node->id);
+  trace_.event(now_us_, "write fault", node->id);
   node->damaged = true;
 }
 

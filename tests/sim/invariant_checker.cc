@@ -12,7 +12,7 @@ void Judge::after_step(const order_executor::Member& member, const Models& model
   Life& life = lives_[core.id()];
   const raft::Index committed = core.log().committed();
   if (core.term() < life.term || committed < life.committed || member.applied() < life.applied) {
-    violated(absl::StrCat("node ", core.id(), ": term, commit or applied went back"));
+    violated(absl::StrCat("node ", core.id(), ": term, commit or applied index decreased"));
   }
   life.term = core.term();
   judge_member(member, models);
@@ -21,8 +21,8 @@ void Judge::after_step(const order_executor::Member& member, const Models& model
   if (leads && !led) judge_leader(core, life);
   life.role = core.role();
   life.role_term = core.term();
-  // Entries of earlier terms are committed with one of its own only (paper §5.4.2). In the step
-  // that elected it, it may have learnt from its voters what was committed before.
+  // A leader commits entries of earlier terms only together with one of its own (Raft paper
+  // §5.4.2). The step that elects it is exempt, because votes can carry an earlier commit index.
   const raft::Term term = core.log().term(committed).value_or(0);
   if (led && committed > life.committed && term != core.term()) {
     violated(absl::StrCat("leader ", core.id(), " of term ", core.term(), " commits up to entry ",
@@ -37,7 +37,8 @@ void Judge::after_step(const order_executor::Member& member, const Models& model
   }
 }
 
-// What a restart must not change, and what a damaged log forbids.
+// Checks that the durable term and vote are preserved, that a node under log repair does not
+// campaign, and that the core's configuration is the applied one.
 void Judge::judge_member(const order_executor::Member& member, const Models& models) {
   const raft::Core& core = member.node().core();
   const auto model = models.find(core.id());
@@ -47,23 +48,23 @@ void Judge::judge_member(const order_executor::Member& member, const Models& mod
     const bool other_vote =
         now.term == durable.term && durable.vote != raft::kNobody && now.vote != durable.vote;
     if (now.term < durable.term || other_vote) {
-      violated(absl::StrCat("node ", core.id(), " has forgotten its term ", durable.term,
+      violated(absl::StrCat("node ", core.id(), " has lost its term ", durable.term,
                             " or its vote for ", durable.vote));
     }
   }
   if (core.doubt().has_value() && core.role() != raft::Role::kFollower) {
-    violated(absl::StrCat("node ", core.id(), " campaigns with a damaged log"));
+    violated(absl::StrCat("node ", core.id(), " campaigns during log repair"));
   }
-  // While a snapshot is on its way to the disk the core is ahead.
+  // The core's configuration is ahead while a snapshot is being written.
   if (core.log().unstable().snapshot() == nullptr &&
       core.tracker().config().state() != member.configuration()) {
-    violated(absl::StrCat("node ", core.id(), " counts on ", core.tracker().config().to_string(),
-                          " and has applied ", member.configuration().to_string()));
+    violated(absl::StrCat("node ", core.id(), " uses ", core.tracker().config().to_string(),
+                          " but has applied ", member.configuration().to_string()));
   }
 }
 
-// Election safety (paper fig. 3), and leader completeness: whatever anybody knows to be committed
-// is in the new leader's log.
+// Checks Election Safety and Leader Completeness (Raft paper, figure 3): a term has one leader, and
+// its log contains every entry committed in an earlier term.
 void Judge::judge_leader(const raft::Core& core, const Life& life) {
   judge_votes(core, life);
   const auto [leader, first] = leaders_.emplace(core.term(), core.id());
@@ -73,7 +74,7 @@ void Judge::judge_leader(const raft::Core& core, const Life& life) {
   }
   const raft::Log& log = core.log();
   for (raft::Index i = log.first_index(); i <= committed_.size(); ++i) {
-    if (committed_in_[i - 1] >= core.term()) break;  // by a later leader than this one
+    if (committed_in_[i - 1] >= core.term()) break;  // Committed in this term or a later one.
     if (committed_[i - 1] != 0 && log.term(i) != committed_[i - 1]) {
       violated(absl::StrCat("the leader ", core.id(), " of term ", core.term(),
                             " lacks the committed entry ", i, " of term ", committed_[i - 1]));
@@ -82,7 +83,8 @@ void Judge::judge_leader(const raft::Core& core, const Life& life) {
   }
 }
 
-// A quorum of each half has voted for it, in the configuration after the step or before it.
+// Checks that a quorum of each half of the configuration voted for the leader. The configuration
+// may be the one before or after the step.
 void Judge::judge_votes(const raft::Core& core, const Life& life) {
   const auto won_half = [&](const raft::NodeSet& half) {
     const auto votes = std::count_if(half.begin(), half.end(), [&](raft::NodeId id) {
@@ -107,7 +109,7 @@ void Judge::judge_commit(const raft::Core& core, Life& life, const Models& model
   for (raft::Index i = from; i <= log.committed(); ++i) {
     const raft::Term term = log.term(i).value_or(0);
     if (i <= committed_.size()) {
-      // 0: in a snapshot, and nobody ever looked at it.
+      // Term 0 marks an entry that was only ever observed inside a snapshot.
       if (committed_[i - 1] != term && committed_[i - 1] != 0) {
         violated(absl::StrCat("entry ", i, " is committed with term ", committed_[i - 1],
                               " and, at ", core.id(), ", with ", term));
@@ -125,8 +127,9 @@ void Judge::judge_commit(const raft::Core& core, Life& life, const Models& model
   life.committed = log.committed();
 }
 
-// What a leader commits is durable on a quorum of each half of its configuration: of the one after
-// the step, or of the one before, when what was committed has changed it at once.
+// Checks that the entry that a leader commits is durable on a quorum of each half of its
+// configuration. The configuration before the step also counts, because the commit itself may have
+// changed it.
 void Judge::judge_quorum(const raft::Core& core, const Life& life, raft::EntryId committed,
                          const Models& models) {
   const auto durable_on_quorum = [&](const raft::NodeSet& half) {
@@ -155,7 +158,7 @@ void Judge::on_send(const raft::Core& from, const order_executor::Member::Letter
   if (message->type != raft::MessageType::kAppendResp) return;
   if (message->index > std::max(model.last(), model.reach())) {
     violated(absl::StrCat("node ", from.id(), " acknowledges entry ", message->index,
-                          " and has durable ", model.last()));
+                          " but is durable only up to ", model.last()));
   }
   raft::EntryId& last = acknowledgements_[from.id()];
   if (message->term != last.term) last = {message->term, 0};
@@ -169,7 +172,7 @@ void Judge::on_vote(const raft::Core& voter, const raft::Message& vote, const Du
                           " before it is durable"));
   }
   if (voter.doubt().has_value()) {
-    violated(absl::StrCat("node ", voter.id(), " votes with a damaged log"));
+    violated(absl::StrCat("node ", voter.id(), " votes during log repair"));
   }
   const auto [known, first] = votes_.emplace(std::pair(vote.term, voter.id()), vote.to);
   if (!first && known->second != vote.to) {
@@ -183,11 +186,11 @@ void Judge::on_durable(raft::NodeId node, const order_executor::GroupLog::Write&
   const raft::EntryId acknowledged = acknowledgements_[node];
   if (!after.is_damaged() && after.hard_state().term == acknowledged.term &&
       after.last() < acknowledged.index) {
-    violated(absl::StrCat("node ", node, " cuts its log to ", after.last(),
-                          " and had acknowledged ", acknowledged.index, " to the leader of term ",
+    violated(absl::StrCat("node ", node, " truncates its log to ", after.last(),
+                          " but had acknowledged ", acknowledged.index, " to the leader of term ",
                           acknowledged.term));
   }
-  // One write may replace entries that it has itself.
+  // A write may overwrite entries that it appended itself.
   std::map<raft::Index, raft::Term> written_now;
   for (const raft::Message& append : write.appends) {
     if (append.snapshot != nullptr) {
@@ -203,7 +206,8 @@ void Judge::on_durable(raft::NodeId node, const order_executor::GroupLog::Write&
   }
 }
 
-// Log Matching: an entry is the same everywhere, and so is the one before it.
+// Checks Log Matching: entries with the same index and term have the same content and the same
+// preceding term.
 void Judge::judge_entry(const raft::Entry& entry, raft::Term term_before) {
   const uint64_t hash = base::hash64(entry.data.bytes(), static_cast<uint64_t>(entry.kind) + 1);
   const auto [known, first] =
@@ -213,7 +217,7 @@ void Judge::judge_entry(const raft::Entry& entry, raft::Term term_before) {
                             known->second.term_before != term_before;
   if (known->second.hash != hash || other_before) {
     violated(absl::StrCat("entry ", entry.index, " of term ", entry.term,
-                          " is two different ones, or follows two different ones"));
+                          " differs between nodes in its content or its predecessor"));
   }
 }
 
@@ -221,7 +225,7 @@ void Judge::on_repaired(raft::NodeId node, const DurableModel& before, const Dur
   for (raft::Index i = committed_.size(); i > 0; --i) {
     const raft::EntryId entry{committed_[i - 1], i};
     if (entry.term == 0 || !before.holds(entry) || now.holds(entry)) continue;
-    violated(absl::StrCat("node ", node, " trusts its damaged log again and lacks entry ", i,
+    violated(absl::StrCat("node ", node, " finished log repair without entry ", i,
                           " of term ", entry.term, ", which is committed"));
     return;
   }
@@ -231,7 +235,7 @@ void Judge::on_applied(raft::NodeId node, raft::Index index, uint64_t state_hash
   const auto [known, first] = states_.emplace(index, state_hash);
   if (!first && known->second != state_hash) {
     violated(absl::StrCat("the state of node ", node, " after entry ", index,
-                          " differs from that of others"));
+                          " differs from that of other nodes"));
   }
 }
 

@@ -11,33 +11,36 @@
 
 namespace bookstore::sim {
 
-// What the group has promised so far, and whether a step has broken it. It sees everything, and it
-// never forgets what a node does.
+// Checks the Raft safety invariants during a Simulation. It observes every step, message and write
+// of all nodes and keeps the history across their restarts. Not thread-safe.
 class Judge {
  public:
-  // The first broken property; empty while all hold.
+  // Returns the first violation, or an empty string if there is none.
   const std::string& verdict() const { return verdict_; }
+  // Records a violation, unless one is already recorded.
   void violated(const std::string& what) {
     if (verdict_.empty()) verdict_ = what;
   }
 
   using Models = std::map<raft::NodeId, DurableModel>;
-  // After each step of a node: terms and roles, commit, and what is committed.
+  // Checks terms, roles, the commit index and the committed entries after each step of a node.
   void after_step(const order_executor::Member& member, const Models& models);
-  // Before `letter` leaves a node: what it promises is durable, and contradicts no earlier promise.
+  // Called before a node sends a message. Checks that a vote or an acknowledgement is durable and
+  // that the node does not vote twice in a term.
   void on_send(const raft::Core& from, const order_executor::Member::Letter& letter,
                const DurableModel& model);
-  // Entries became durable: Log Matching, as an induction over single entries; and what a leader
-  // counts on stays.
+  // Called when a write becomes durable. Checks Log Matching, by induction over single entries, and
+  // that entries acknowledged to the current leader are not truncated.
   void on_durable(raft::NodeId node, const order_executor::GroupLog::Write& write,
                   const DurableModel& before, const DurableModel& after);
-  // A member takes part again: it has every committed entry that it once had.
+  // Called when log repair ends. Checks that the node has every committed entry that it had before.
   void on_repaired(raft::NodeId node, const DurableModel& before, const DurableModel& now);
+  // Checks that all nodes have the same state hash after entry `index`.
   void on_applied(raft::NodeId node, raft::Index index, uint64_t state_hash);
-  // A process ended: what it only knew in memory may fall back.
+  // Called when a process stops, because its volatile state may regress after a restart.
   void forget_life(raft::NodeId node) { lives_.erase(node); }
 
-  // Clients. A read that begins now has to see everything up to the returned entry.
+  // Linearizability: a read must observe at least the min_read_index() at which it started.
   void on_acknowledged(raft::Index index) { acknowledged_ = std::max(acknowledged_, index); }
   raft::Index must_see() const { return acknowledged_; }
   void on_read(raft::NodeId node, raft::Index must_see, raft::Index saw);
@@ -47,13 +50,14 @@ class Judge {
   uint64_t elections() const { return leaders_.size(); }
 
  private:
+  // The last observed volatile state of a running node.
   struct Life {
     raft::Term term = 0;
     raft::Index committed = 0;
     raft::Index applied = 0;
     raft::Role role = raft::Role::kFollower;
     raft::Term role_term = 0;
-    raft::JointVoters voters;  // before the step
+    raft::JointVoters voters;  // Before the current step.
   };
   void judge_member(const order_executor::Member& member, const Models& models);
   void judge_leader(const raft::Core& core, const Life& life);
@@ -67,10 +71,11 @@ class Judge {
   std::string verdict_;
   std::map<raft::NodeId, Life> lives_;
   std::map<raft::Term, raft::NodeId> leaders_;
-  std::map<std::pair<raft::Term, raft::NodeId>, raft::NodeId> votes_;  // by term and voter
-  std::map<raft::NodeId, raft::EntryId> acknowledgements_;             // the last of each, by term
-  std::vector<raft::Term> committed_;                                  // terms, from entry 1 on
-  std::vector<raft::Term> committed_in_;  // the term of the leader that committed it
+  std::map<std::pair<raft::Term, raft::NodeId>, raft::NodeId> votes_;  // By term and voter.
+  // Each node's highest acknowledgement in its latest term.
+  std::map<raft::NodeId, raft::EntryId> acknowledgements_;
+  std::vector<raft::Term> committed_;  // The term of each committed entry, from index 1.
+  std::vector<raft::Term> committed_in_;  // The term of the leader that committed each entry.
   struct Written {
     uint64_t hash;
     raft::Term term_before;

@@ -1,4 +1,4 @@
-// Nodes start, die and come back.
+// Node start, crash and restart in Simulation, and the checks on the recovered state.
 #include "absl/strings/str_cat.h"
 #include "base/check.h"
 #include "tests/sim/simulation.h"
@@ -49,10 +49,10 @@ void Simulation::start(Node& node) {
   JudgedMachine& machine = *node.machine;
   const bool orders = environment_.machine == MachineKind::kOrders;
   machine.on_applied = [this, &node, &machine, orders](raft::Index index, uint64_t number) {
-    // Its client hears of it.
+    // The proposing node acknowledges the entry to its client.
     const auto by = proposed_by_.find(number);
     if (by != proposed_by_.end() && by->second == node.id) judge_.on_acknowledged(index);
-    // The order machine's hash is that of all its bytes.
+    // The order state machine's hash covers its whole state, so it is checked every 64 entries.
     if (!orders || index % 64 == 0) judge_.on_applied(node.id, index, machine.hash());
   };
   auto member = Member::start(*node.disk, config, machine, *node.random, notes);
@@ -64,7 +64,7 @@ void Simulation::start(Node& node) {
     if (died || !absl::IsDataLoss(member.status())) return restart_later(node);
     if (!node.damaged && !node.disk->has_lied()) {
       judge_.violated(absl::StrCat("node ", node.id,
-                                   " cannot start although nobody touched its disk: ",
+                                   " cannot start although its disk is intact: ",
                                    std::string(member.status().message())));
     }
     return give_up(node, std::string(member.status().message()));
@@ -73,13 +73,13 @@ void Simulation::start(Node& node) {
   judge_recovery(node);
   if (node.failed || !judge_.verdict().empty()) return;
   node.doubts = node.member->log().lost_after().has_value();
-  // All of it was read and found whole.
+  // Recovery read the whole log and found it intact.
   if (!node.doubts) node.damaged = false;
   schedule(random_.below(node.tick_us) + 1, EventKind::kTick, node.id);
   settle(node);
 }
 
-// Whatever the disk had acknowledged is there again, or the member knows that it may not be.
+// Checks that recovery restored everything that the disk had acknowledged, or detected the loss.
 void Simulation::judge_recovery(Node& node) {
   DurableModel found;
   found.take(node.member->log().storage());
@@ -92,12 +92,12 @@ void Simulation::judge_recovery(Node& node) {
   const bool touched = node.damaged || node.disk->has_lied();
   if (lost_after && !touched && !std::exchange(node.loss_is_noted, false)) {
     return judge_.violated(
-        absl::StrCat("node ", node.id, " doubts its log although nobody touched its disk"));
+        absl::StrCat("node ", node.id, " reports log loss although its disk is intact"));
   }
   const raft::Index snapshot = node.member->log().newest_snapshot()->at.index;
   if (!lost_after && !touched && snapshot < node.saved) {
-    return judge_.violated(absl::StrCat("node ", node.id, " begins with the snapshot of entry ",
-                                        snapshot, " and had saved that of ", node.saved));
+    return judge_.violated(absl::StrCat("node ", node.id, " starts from the snapshot of entry ",
+                                        snapshot, " but had saved that of ", node.saved));
   }
   const bool newest_is_there = snapshot >= node.saved;
   node.saved = snapshot;
@@ -114,9 +114,9 @@ void Simulation::judge_recovery(Node& node) {
     return;
   }
   const std::string what =
-      absl::StrCat("node ", node.id, " has lost ", missing, " and does not know it");
+      absl::StrCat("node ", node.id, " has lost ", missing, " without detecting it");
   if (!node.disk->has_lied()) return judge_.violated(what);
-  // A disk that acknowledges and does not write cannot be caught out: its node has failed.
+  // A node cannot detect a write that the disk acknowledged and dropped, so it counts as failed.
   node.member.reset();
   give_up(node, what);
 }
@@ -125,7 +125,7 @@ void Simulation::stop(Node& node, bool power_loss) {
   trace_.event(now_us_, "stop", node.id, power_loss ? 1 : 0);
   ++node.life;
   ++outcome_.restarts;
-  // A write under way ends in the middle of it.
+  // A write in flight is interrupted at a random step.
   if (node.write != nullptr && node.member != nullptr && !node.disk->died()) {
     node.unconfirmed = models_.at(node.id);
     node.unconfirmed->write(*node.write);
@@ -137,13 +137,13 @@ void Simulation::stop(Node& node, bool power_loss) {
   node.member.reset();
   node.reads.clear();
   judge_.forget_life(node.id);
-  // A process that dies leaves what it wrote to the kernel; but a half-done operation is the end of
-  // the machine here.
+  // After a process crash, written data survives in the page cache. An interrupted disk operation
+  // is always simulated as a power loss.
   if (power_loss || node.disk->died()) node.disk->power_loss();
 }
 
 void Simulation::give_up(Node& node, const std::string& why) {
-  trace_.event(now_us_, "failed for good", node.id);
+  trace_.event(now_us_, "failed permanently", node.id);
   trace_.note(why);
   node.failed = true;
   ++node.life;

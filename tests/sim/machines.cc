@@ -9,7 +9,7 @@ namespace {
 
 using order_executor::OrderMachine;
 
-// The chained hash of all that was applied: nothing can be lost, repeated or swapped unseen.
+// Keeps a chained hash of all applied entries, which exposes lost, duplicated or reordered entries.
 class HashMachine final : public JudgedMachine {
  public:
   void apply(raft::Index index, std::string_view entry) override {
@@ -21,7 +21,7 @@ class HashMachine final : public JudgedMachine {
     base::ByteWriter out;
     out.u64(hash_);
     out.u64(applied_);
-    // A snapshot worth cutting into pieces.
+    // Padding makes the snapshot large enough to need several chunks.
     out.string(std::string(applied_ % 500, static_cast<char>(hash_)));
     return out.take();
   }
@@ -44,12 +44,12 @@ class HashMachine final : public JudgedMachine {
   uint64_t applied_ = 0;
 };
 
-// The production state machine.
+// Adapts the production OrderStateMachine.
 class Orders final : public JudgedMachine {
  public:
   void apply(raft::Index index, std::string_view entry) override {
     const auto decoded = order_executor::decode_entry(entry.substr(8));
-    BOOKSTORE_CHECK(decoded.has_value(), "entry ", index);
+    BOOKSTORE_CHECK(decoded.has_value(), "cannot decode entry ", index);
     machine_.apply(index, *decoded);
     if (on_applied) on_applied(index, entry_number(entry));
   }

@@ -10,20 +10,21 @@
 
 namespace bookstore::sim {
 
-// A state machine with a hash, so that replicas can be compared entry by entry.
+// A state machine that exposes a hash, so that Simulation can compare replicas after each entry.
 class JudgedMachine : public order_executor::StateMachine {
  public:
   virtual uint64_t hash() const = 0;
-  // Called after each entry, with the number it was made with.
+  // Called after each entry with its index and the number passed to make_entry().
   std::function<void(raft::Index, uint64_t number)> on_applied;
 };
 
-// A state before any entry; the founders' snapshot has its bytes.
+// Returns a state machine in its initial state. Its encoding is the bootstrap snapshot.
 std::unique_ptr<JudgedMachine> make_machine(MachineKind kind);
-// An entry of that machine, recognisable by its number.
+// Returns a log entry for a state machine of `kind`, tagged with `number`. The hash state machine's
+// entries have `padding` extra bytes.
 std::string make_entry(MachineKind kind, uint64_t number, uint64_t now_ms, size_t padding,
                        base::Random& random);
-// The number of a made entry.
+// Returns the number with which make_entry() tagged `entry`.
 uint64_t entry_number(std::string_view entry);
 
 }  // namespace bookstore::sim

@@ -1,4 +1,4 @@
-// `./bookstore sim`: the group in a simulated world, seed by seed.
+// The `./bookstore sim` command: runs the deterministic simulator for a range of seeds.
 #include <algorithm>
 #include <cstdio>
 #include <string>
@@ -15,21 +15,19 @@ namespace {
 constexpr char kHelp[] =
     "usage: ./bookstore sim [--shop] [--seeds N] [--minutes M] [--seed S] [--twice N] [--jobs N] "
     "[--trace] [--json]\n"
-    "  Runs the Raft group (the production core, log and driver) in a simulated world: each seed\n"
-    "  draws a group of 1 to 7 nodes, its network, disks and clocks, and what goes wrong with "
-    "them.\n"
-    "  After every step the promises of the group are checked; at the end the world heals and the\n"
-    "  group has to go on.\n"
-    "  --shop       the other world: executors that sell, with shoppers, inventory and payment;\n"
-    "               what is accepted is executed once, whatever fails\n"
-    "  --seeds N    how many (default 100)\n"
-    "  --minutes M  simulated minutes with faults, each (default 2)\n"
-    "  --seed S     the first (default 1); --seeds 1 --seed S replays one\n"
-    "  --twice N    run N of them again: both must give the same trace\n"
-    "  --jobs N     processes (default: one a core)\n"
-    "  --trace      print what happened, event by event (one seed)\n"
-    "  --json       the report for programs\n"
-    "  Exit: 0 every property held, 1 one did not, 2 wrong usage\n";
+    "  Runs the production Raft core, log and driver in a deterministic simulation. Each seed\n"
+    "  determines a cluster of 1 to 7 nodes, its network, disks, clocks and faults. Invariants\n"
+    "  are checked after every step; at the end the faults stop and the cluster must recover.\n"
+    "  --shop       simulate executors with shoppers, inventory and payment instead, and check\n"
+    "               that every accepted order is executed exactly once\n"
+    "  --seeds N    number of seeds (default 100)\n"
+    "  --minutes M  simulated minutes with faults per seed (default 2)\n"
+    "  --seed S     first seed (default 1); --seeds 1 --seed S replays one seed\n"
+    "  --twice N    run N of the seeds twice and check that the traces are identical\n"
+    "  --jobs N     number of worker processes (default: one per core)\n"
+    "  --trace      print the event trace of the first seed\n"
+    "  --json       print the report as JSON\n"
+    "  Exit: 0 no violation, 1 violation, 2 usage error\n";
 
 struct Options {
   Plan plan{.seeds = 100, .jobs = std::max(1u, std::thread::hardware_concurrency())};
@@ -61,7 +59,7 @@ void print_json(const Options& options, const Report& report) {
   absl::StrAppend(&text, "},\"failures\":[");
   for (const Failure& failure : report.failures) {
     absl::StrAppend(&text, &failure == &report.failures.front() ? "" : ",",
-                    "{\"seed\":", failure.seed, ",\"what\":", json_text(failure.what),
+                    "{\"seed\":", failure.seed, ",\"violation\":", json_text(failure.what),
                     ",\"replay\":", json_text(replay_command(options.plan, failure.seed)), "}");
   }
   std::printf("%s]}\n", text.c_str());
@@ -70,7 +68,7 @@ void print_json(const Options& options, const Report& report) {
 void print_table(const Options& options, const Report& report) {
   const Outcome& sum = report.sum;
   const auto row = [](const char* name, uint64_t value) {
-    std::printf("  %-24s %12llu\n", name, static_cast<unsigned long long>(value));
+    std::printf("  %-26s %12llu\n", name, static_cast<unsigned long long>(value));
   };
   std::printf("%llu seeds of %g simulated minutes with faults, in %.1f s\n",
               static_cast<unsigned long long>(report.seeds), options.plan.minutes, report.seconds);
@@ -78,11 +76,11 @@ void print_table(const Options& options, const Report& report) {
   row("events", sum.events);
   row("entries committed", sum.committed);
   row("elections won", sum.elections);
-  row("reads proved", sum.reads);
+  row("reads confirmed", sum.reads);
   row("restarts", sum.restarts);
-  row("damaged logs repaired", sum.repairs);
+  row("corrupt logs repaired", sum.repairs);
   row("snapshots installed", sum.snapshots);
-  row("groups beyond repair", report.halted);
+  row("unrecoverable clusters", report.halted);
   std::printf("faults\n");
   for (int i = 0; i < kFaults; ++i) row(name_of(static_cast<Fault>(i)), sum.faults[i]);
   for (const Failure& failure : report.failures) {
@@ -98,11 +96,11 @@ int trace(const Options& options) {
   const Failure failure =
       run_one(options.plan.world, options.plan.first_seed, options.plan.minutes, &text, &outcome);
   std::fputs(text.c_str(), stdout);
-  std::printf("%s\n", failure.what.empty() ? "every property held" : failure.what.c_str());
+  std::printf("%s\n", failure.what.empty() ? "no violation" : failure.what.c_str());
   return failure.what.empty() ? 0 : 1;
 }
 
-// 0: understood; else the exit code + 1.
+// Returns 0 if the command should run, otherwise the exit code plus 1.
 int parse(int argc, char** argv, Options& options) {
   for (int i = 1; i < argc; ++i) {
     const std::string_view argument = argv[i];
@@ -126,7 +124,7 @@ int parse(int argc, char** argv, Options& options) {
     const bool sensible = options.plan.seeds > 0 && options.plan.jobs > 0 &&
                           options.plan.minutes > 0 && options.plan.minutes <= 10'000;
     if (understood && sensible) continue;
-    std::fprintf(stderr, "sim: %s %s: not understood\n%s", argv[understood ? i - 1 : i - 1], value,
+    std::fprintf(stderr, "sim: %s %s: invalid argument\n%s", argv[i - 1], value,
                  kHelp);
     return 3;
   }

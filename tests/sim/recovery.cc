@@ -1,4 +1,4 @@
-// After the faults: the world heals, and the group has to go on as if nothing had been.
+// The liveness phase of Simulation: all faults are healed and the cluster must make progress again.
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
@@ -19,8 +19,9 @@ void Simulation::heal() {
   }
 }
 
-// Only disks that lied, or were damaged beyond what their node can make good, can have cost the
-// group its quorum for good; at the end also copies in doubt that nobody is left to bring back.
+// Returns false if the cluster has permanently lost its quorum. Only nodes that failed through
+// write faults or unrepairable corruption count as lost; after healing, so do nodes that are still
+// under log repair.
 bool Simulation::can_recover() {
   for (const auto& [id, node] : nodes_) {
     if (node.member == nullptr) continue;
@@ -36,7 +37,8 @@ bool Simulation::can_recover() {
   return true;
 }
 
-// A proposal made after the healing is applied by a leader and all its living members, which agree.
+// Returns true once a proposal has been made after healing, and the leader and all members that
+// have not failed have applied the leader's whole log. Also checks that their states are equal.
 bool Simulation::recovered() {
   if (final_proposal_ == 0) return false;
   const Node* leader = nullptr;
@@ -59,7 +61,7 @@ bool Simulation::recovered() {
     if (node.member == nullptr || node.member->applied() != applied) return false;
     if (node.machine->encode() != leader->machine->encode()) {
       judge_.violated(absl::StrCat("nodes ", id, " and ", leader->id,
-                                   " have applied the same and have different states"));
+                                   " have the same applied index but different states"));
     }
   }
   return true;

@@ -24,11 +24,11 @@ double since(Clock::time_point start) {
   return std::chrono::duration<double>(Clock::now() - start).count();
 }
 
-// What a worker says of one seed, in one write to its pipe (below PIPE_BUF, so it is never mixed
-// with another's).
+// A worker's report on one seed. It is sent in a single pipe write, which is atomic because it is
+// smaller than PIPE_BUF.
 struct Line {
   uint64_t seed = 0;
-  bool begins = false;  // or: has ended
+  bool begins = false;  // True at the start of the seed, false at its end.
   bool repeated = false;
   bool halted = false;
   uint64_t counters[8] = {};
@@ -57,15 +57,16 @@ void add(const Line& line, Report& report) {
   if (line.violation[0] != '\0') report.failures.push_back({line.seed, line.violation});
 }
 
+// A forked process that runs every `jobs`-th seed. It is restarted if it crashes.
 class Worker {
  public:
   Worker(const Plan& plan, unsigned number) : plan_(plan), next_(number) {}
 
   void begin() {
     int ends[2];
-    BOOKSTORE_CHECK(::pipe(ends) == 0, "no pipe");
+    BOOKSTORE_CHECK(::pipe(ends) == 0, "pipe() failed");
     process_ = ::fork();
-    BOOKSTORE_CHECK(process_ >= 0, "no process");
+    BOOKSTORE_CHECK(process_ >= 0, "fork() failed");
     if (process_ == 0) {
       ::close(ends[0]);
       work(ends[1]);
@@ -76,7 +77,7 @@ class Worker {
   }
 
   int pipe() const { return pipe_; }
-  // False: this worker has nothing more to do.
+  // Reads one record from the pipe. Returns false once the worker has finished all of its seeds.
   bool read(Report& report) {
     Line line;
     const ssize_t got = ::read(pipe_, &line, sizeof(line));
@@ -90,8 +91,8 @@ class Worker {
     }
     end();
     if (running_ == 0) return false;
-    // It stopped in the middle of a seed: that one is the finding, the others go on.
-    report.failures.push_back({running_, "the process stopped: a CHECK failed (see above)"});
+    // The process crashed during a seed. Report that seed and continue with the next one.
+    report.failures.push_back({running_, "the process crashed or a CHECK failed (see above)"});
     ++report.seeds;
     next_ = std::exchange(running_, 0) - plan_.first_seed + plan_.jobs;
     if (next_ >= plan_.seeds) return false;
@@ -116,7 +117,7 @@ class Worker {
       line.begins = true;
       if (::write(out, &line, sizeof(line)) < 0) return;
       line.begins = false;
-      // Spread over all of them.
+      // The repeated seeds are spread evenly over the range.
       line.repeated = plan_.twice > 0 && i % std::max<uint64_t>(plan_.seeds / plan_.twice, 1) == 0;
       Outcome outcome;
       std::string first;
@@ -125,7 +126,7 @@ class Worker {
       if (line.repeated) {
         std::string second;
         (void)run_one(plan_.world, line.seed, plan_.minutes, &second, nullptr);
-        if (first != second && failure.what.empty()) failure.what = "two runs, two traces";
+        if (first != second && failure.what.empty()) failure.what = "nondeterminism: the traces differ";
       }
       fill(line, outcome);
       std::snprintf(line.violation, sizeof(line.violation), "%s", failure.what.c_str());
@@ -134,14 +135,15 @@ class Worker {
   }
 
   const Plan& plan_;
-  uint64_t next_;  // offset of the seed
+  uint64_t next_;  // Offset of the next seed from first_seed.
   uint64_t running_ = 0;
   pid_t process_ = -1;
   int pipe_ = -1;
 };
 
-// One line that changes on a terminal, a line each tenth and every ten seconds elsewhere; each
-// finding at once, as a long run may never come to its report.
+// Prints progress to stderr: one updating line on a terminal, otherwise a line for every tenth of
+// the seeds and every ten seconds. Failures are printed immediately, because a long run may be
+// interrupted before its report.
 class Progress {
   static constexpr double kTellEveryS = 10;
 
@@ -176,7 +178,7 @@ class Progress {
   const bool is_terminal_;
   uint64_t tenth_ = 0;
   double told_at_s_ = 0;
-  size_t told_ = 0;  // of the failures
+  size_t told_ = 0;  // Failures already printed.
 };
 
 }  // namespace
@@ -204,7 +206,7 @@ Report run_seeds(const Plan& plan) {
   const auto start = Clock::now();
   Report report;
   Progress progress(plan, start);
-  std::fflush(nullptr);  // or every worker would write it again
+  std::fflush(nullptr);  // Otherwise each forked worker would inherit the buffered output.
   std::vector<std::unique_ptr<Worker>> workers;
   for (unsigned i = 0; i < std::min<uint64_t>(plan.jobs, plan.seeds); ++i) {
     workers.push_back(std::make_unique<Worker>(plan, i));

@@ -9,41 +9,46 @@
 
 namespace bookstore::sim {
 
-// kGroup: the log and the group (simulation.h). kShop: what is sold through it (shop.h).
+// Selects the simulator: kRaft runs Simulation (simulation.h), kShop runs ShopSimulation (shop.h).
 enum class World : uint8_t { kGroup, kShop };
 
+// The parameters of run_seeds().
 struct Plan {
   World world = World::kGroup;
   uint64_t first_seed = 1;
   uint64_t seeds = 1;
-  double minutes = 2;  // of simulated time with faults, each
-  uint64_t twice = 0;  // so many of them are run again and must give the same trace
-  unsigned jobs = 1;   // processes
+  double minutes = 2;  // Simulated time with faults, per seed.
+  uint64_t twice = 0;  // The number of seeds that run twice to check determinism.
+  unsigned jobs = 1;  // Worker processes.
   bool stop_at_first = false;
-  bool progress = false;  // on stderr
+  bool progress = false;  // Print progress to stderr.
 };
 
+// A seed and the violation that it produced.
 struct Failure {
   uint64_t seed = 0;
   std::string what;
 };
 
+// The result of run_seeds().
 struct Report {
-  uint64_t seeds = 0;  // that ended
+  uint64_t seeds = 0;  // Completed seeds.
   uint64_t repeated = 0;
   uint64_t halted = 0;
   double seconds = 0;
-  Outcome sum;  // of the counters
+  Outcome sum;  // Counters summed over all seeds.
   std::vector<Failure> failures;
 };
 
-// Shows what happened in one of them.
+// Returns the shell command that replays `seed` and prints its trace.
 std::string replay_command(const Plan& plan, uint64_t seed);
 
-// Runs the seeds in processes of their own, so that one that stops at a CHECK is a failed seed and
-// no more. The seeds are dealt out in turn; what is found does not depend on their number.
+// Runs the seeds in forked worker processes, so that a failed CHECK fails only its own seed. Seeds
+// are assigned round-robin; their results do not depend on the number of workers. The failures are
+// sorted by seed.
 Report run_seeds(const Plan& plan);
-// Empty, or what is wrong with one seed; with `text` its whole trace.
+// Runs one seed in this process. The result's `violation` is empty on success. Stores the trace in
+// `text` and the counters in `outcome` unless they are null.
 Failure run_one(World world, uint64_t seed, double minutes, std::string* text, Outcome* outcome);
 
 }  // namespace bookstore::sim

@@ -1,4 +1,4 @@
-// The loop of the shop's world, its nodes, and what goes wrong with them.
+// The event loop, node lifecycle and fault injection of ShopSimulation.
 #include "tests/sim/shop.h"
 
 #include <algorithm>
@@ -15,7 +15,7 @@ using order_executor::SimulatedDisk;
 using order_executor::Transition;
 
 constexpr uint64_t kShopTickUs = 50 * kMs;
-constexpr uint64_t kPatienceUs = 120 * kSecond;  // to come to rest once all is well
+constexpr uint64_t kPatienceUs = 120 * kSecond;  // Time allowed to become quiescent after healing.
 
 }  // namespace
 
@@ -49,7 +49,7 @@ Shop::Shop(uint64_t seed, uint64_t fault_us, bool keep_text)
     node.id = id;
     node.disk = std::make_unique<SimulatedDisk>(random_.next());
     node.random = std::make_unique<base::SeededRandom>(random_.next());
-    // Every third shop is upgraded while all this happens.
+    // Every third seed starts on the oldest format and performs a rolling upgrade.
     if (seed % 3 == 0) node.agrees_to = order_executor::kFirstGroupFormat;
     const absl::Status founded =
         GroupLog::found(*node.disk, group, OrderMachine(node.agrees_to).encode());
@@ -76,7 +76,7 @@ Outcome Shop::run() {
       judge_end();
       break;
     }
-    if (now_us_ > fault_us_ + kPatienceUs) violated(absl::StrCat("no rest: ", rest));
+    if (now_us_ > fault_us_ + kPatienceUs) violated(absl::StrCat("not quiescent after healing: ", rest));
   }
   outcome_.trace_hash = trace_.hash();
   outcome_.events = trace_.events();
@@ -105,7 +105,7 @@ void Shop::start(Node& node) {
   Replica::Config config;
   config.agrees_to = node.agrees_to;
   config.member.raft.id = node.id;
-  // As the executor's own options have them.
+  // The same values as the executor's own options.
   config.member.raft.election_ticks = 6;
   config.member.raft.heartbeat_ticks = 2;
   config.member.raft.disable_proposal_forwarding = true;
@@ -116,7 +116,7 @@ void Shop::start(Node& node) {
   auto replica = Replica::start(*node.disk, config, *node.random, now_ms(), notes);
   trace_.event(now_us_, "start", node.id, replica.ok() ? 1 : 0);
   if (!replica.ok()) {
-    if (!node.disk->died()) violated(absl::StrCat("no start: ", replica.status().ToString()));
+    if (!node.disk->died()) violated(absl::StrCat("node failed to start: ", replica.status().ToString()));
     return stop(node);
   }
   node.replica = std::move(*replica);
@@ -125,12 +125,12 @@ void Shop::start(Node& node) {
   turn(node);
 }
 
-// Its machine loses power, and has it again a little later.
+// Simulates a power loss and schedules the restart.
 void Shop::stop(Node& node) {
   trace_.event(now_us_, "stop", node.id);
   ++outcome_.restarts;
   ++node.life;
-  // A write under way ends in the middle of it.
+  // A write in flight is interrupted at a random step.
   if (node.write != nullptr && node.replica != nullptr && !node.disk->died()) {
     node.disk->die_after(random_.below(4));
     (void)node.replica->write(*node.write);
@@ -205,10 +205,10 @@ void Shop::write(Node& node) {
   }
 }
 
-// As the database would: an older transition never overwrites a newer, a terminal state is never
-// left.
+// Applies a transition to the order row as the database does: an older transition never overwrites
+// a newer one. Leaving a terminal state is a violation.
 void Shop::project(Node& node, const Transition& transition) {
-  trace_.event(now_us_, "moved", node.id, transition.index, static_cast<uint64_t>(transition.to));
+  trace_.event(now_us_, "transition", node.id, transition.index, static_cast<uint64_t>(transition.to));
   if (trace_.keeps_text()) {
     trace_.note(absl::StrCat(transition.id.value, " ", std::string(orders::to_text(transition.to)),
                              " ", transition.reason));
@@ -228,14 +228,15 @@ void Shop::project(Node& node, const Transition& transition) {
   });
 }
 
-// Whoever leads is struck more often: what he leaves behind is what others must finish.
+// Injects one fault and schedules the next. The leader is targeted more often, because its
+// successor must finish its incomplete work.
 void Shop::strike() {
   if (healed_) return;
   at(within(2 * conditions_.strike_every_us), [this] { strike(); });
   Node& node = random_.below(2) == 0 ? somebody() : nodes_.at(1 + random_.below(nodes_.size()));
   const uint64_t until_us = now_us_ + within(5 * kSecond);
   const Strike strike = conditions_.strikes[random_.below(conditions_.strikes.size())];
-  trace_.event(now_us_, "strike", static_cast<uint64_t>(strike), node.id, until_us);
+  trace_.event(now_us_, "fault", static_cast<uint64_t>(strike), node.id, until_us);
   switch (strike) {
     case Strike::kPowerLoss:
       if (node.replica != nullptr) stop(node);

@@ -16,19 +16,27 @@
 
 namespace bookstore::sim {
 
+// The wall-clock time at simulated time zero.
 inline constexpr base::WallMs kShopOpens = 1'790'000'000'000;
 
-// The second world: a group of executors that sells. Shoppers submit orders, cancel some and hear
-// an answer or nothing; others send the same bytes again, late. Operators decide about parked
-// orders. Inventory and payment execute over the product's logic, a provider loses requests and
-// answers, a database keeps the orders' rows; the executors are the product's own Replica. Machines
-// lose power or stand still, networks split, calls come late. After every step the rules of
-// docs/protocol.md hold; when all is well again every accepted order comes to its end, at every
-// member the same. One seed gives one trace.
+// Deterministic simulation of order execution (`./bookstore sim --shop`) on a cluster of production
+// Replicas.
+//
+// Shoppers submit orders, retry and cancel; duplicates of their Submits arrive late. Operators
+// retry or abort orders. Inventory and payment run the production logic, the provider loses
+// requests and responses, and a simulated database stores the order rows. The faults are power
+// loss, pauses, partitions, slow disks, slow calls, leader transfers and participant outages.
+//
+// The invariants of docs/protocol.md are checked after every step. After healing, every accepted
+// order must finish or need attention, and all nodes must reach the same state. The same seed
+// always gives the same trace. Not thread-safe.
 class Shop {
  public:
+  // Faults are injected for the first `fault_us` of simulated time. If `keep_text` is true, the
+  // trace is kept as text.
   Shop(uint64_t seed, uint64_t fault_us, bool keep_text);
 
+  // Runs until the system is quiescent or an invariant is violated. Call it once.
   Outcome run();
   const std::string& trace_text() const { return trace_.text(); }
 
@@ -38,15 +46,15 @@ class Shop {
     raft::NodeId id = 0;
     std::unique_ptr<order_executor::SimulatedDisk> disk;
     std::unique_ptr<base::SeededRandom> random;
-    std::unique_ptr<Replica> replica;  // null: down
-    uint64_t life = 0;                 // events of an earlier one are stale
-    uint64_t paused_until_us = 0;      // the process stands still
+    std::unique_ptr<Replica> replica;  // Null while the node is down.
+    uint64_t life = 0;  // Events of earlier incarnations are dropped.
+    uint64_t paused_until_us = 0;
     uint64_t slow_disk_until_us = 0;
     uint64_t slow_calls_until_us = 0;
-    uint64_t term = 0;                             // last seen leading
-    uint32_t agrees_to = order_executor::kFormat;  // less: an older version
+    uint64_t term = 0;  // The last term in which it was leader.
+    uint32_t agrees_to = order_executor::kFormat;  // Lower on a node that runs an older version.
     std::optional<Turns> turns;
-    std::unique_ptr<const order_executor::GroupLog::Write> write;  // under way
+    std::unique_ptr<const order_executor::GroupLog::Write> write;  // In flight.
     raft::SnapshotPtr save;
   };
   struct Event {
@@ -70,25 +78,25 @@ class Shop {
     kHandOver,
     kParticipantAway
   };
-  // What a seed decides before anything happens. A kind of fault that is always there hides what
-  // happens only without it.
+  // The randomised configuration, derived from the seed. It enables only a subset of the fault
+  // kinds, because a kind that is always enabled masks the bugs that occur only without it.
   struct Conditions {
     std::vector<Strike> strikes;
     uint64_t strike_every_us = 0;
     uint64_t shopper_every_us = 0;
-    uint64_t sale_percent = 0;  // of the shoppers who come with a crowd
-    uint64_t lost_percent = 0;  // of calls, answers and the provider's requests
+    uint64_t sale_percent = 0;  // Share of arrivals that are a burst of orders.
+    uint64_t lost_percent = 0;  // Loss rate of calls, responses and provider requests.
     uint64_t snapshot_every = 0;
     order_executor::Configure queue;
   };
-  // What the shopper of an order was told last.
+  // The last result that an order's shopper received.
   enum class Told : uint8_t { kNothing, kAccepted, kRefused, kCanceled };
   struct Purchase {
-    order_executor::Submit submit;  // with the newest accept_before
+    order_executor::Submit submit;  // Has the latest accept_before.
     Told told = Told::kNothing;
-    uint64_t accepted_in = UINT64_MAX;  // the lowest term whose leader said so
+    uint64_t accepted_in = UINT64_MAX;  // The lowest term whose leader acknowledged it.
   };
-  // A call to a participant, until it is answered or its deadline has passed.
+  // A call to a participant. It ends with its response or at its deadline.
   struct Asked {
     Node* node;
     uint64_t life;
@@ -99,8 +107,10 @@ class Shop {
   using Answers = std::vector<order_executor::ClockedAnswer>;
   class ProviderLine;
 
+  // Schedules `action` to run after `delay_us`.
   void at(uint64_t delay_us, std::function<void()> happen);
-  // Dropped when the node has died meanwhile; later when it stands still.
+  // Schedules an action on a node. It is dropped if the node crashes first, and postponed while the
+  // node is paused.
   void at(Node& node, uint64_t delay_us, std::function<void()> happen);
   bool chance(uint64_t percent) { return !healed_ && random_.below(100) < percent; }
   uint64_t within(uint64_t most_us) { return random_.below(most_us) + 1; }
@@ -111,7 +121,7 @@ class Shop {
   void stop(Node& node);
   void tick(Node& node);
   void hear_database(Node& node);
-  // One turn of a node's loop: what happened to it becomes an append, and leaves its work.
+  // Runs one iteration of a node's event loop, dispatches its output and checks the invariants.
   void turn(Node& node);
   void carry_out(Node& node, Replica::Work work);
   void write(Node& node);
@@ -119,7 +129,7 @@ class Shop {
   void strike();
   void heal();
 
-  // shop_people.cc
+  // shop_clients.cc
   void shop();
   void buy();
   void submit(const base::OrderId& id);
@@ -128,7 +138,7 @@ class Shop {
   void cancel(const base::OrderId& id);
   void operate();
   void administer(Replica::Planner plan, const base::OrderId& id);
-  Node& somebody();  // who leads, mostly
+  Node& somebody();  // Usually returns the leader, otherwise a random node.
 
   // shop_calls.cc
   void call(Node& node, Replica::OutgoingList list);
@@ -148,7 +158,7 @@ class Shop {
   void judge_answers(const order_executor::OutgoingCall& call, uint64_t newest_fence,
                      const Answers& answers);
   void judge_order(const base::OrderId& id, orders::State state, const std::string& reason);
-  // Empty, or what is still to come to its end.
+  // Describes the first unfinished item, or returns an empty string if the system is quiescent.
   std::string unfinished() const;
   void judge_end();
   void violated(const std::string& what);
@@ -160,17 +170,17 @@ class Shop {
   order_executor::FakeParticipants participants_;
   std::map<raft::NodeId, Node> nodes_;
   std::set<raft::NodeId> cut_off_;
-  uint64_t away_until_us_[2] = {};                 // by Participant
-  uint64_t newest_fence_[2] = {};                  // that was obeyed
-  std::map<std::string, uint64_t> conversations_;  // with the provider, until when
-  std::vector<Event> events_;                      // a heap, the next one first
+  uint64_t away_until_us_[2] = {};  // Indexed by Participant.
+  uint64_t newest_fence_[2] = {};  // The highest fence that each participant has received.
+  std::map<std::string, uint64_t> conversations_;  // The end time of each running provider job.
+  std::vector<Event> events_;  // A heap with the earliest event first.
   uint64_t sequence_ = 0;
   uint64_t now_us_ = 0;
   bool healed_ = false;
-  uint64_t look_at_us_ = 0;  // whether all is at rest
+  uint64_t look_at_us_ = 0;  // The time of the next quiescence check.
   std::map<base::OrderId, Purchase> purchases_;
   std::map<base::OrderId, Row> rows_;
-  std::map<uint64_t, uint64_t> states_;  // their hashes, by the last entry applied
+  std::map<uint64_t, uint64_t> states_;  // State hashes by applied index.
   uint64_t administered_ = 0;
   Outcome outcome_;
 };

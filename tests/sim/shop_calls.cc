@@ -1,4 +1,4 @@
-// The ways to inventory and payment, and payment's to its provider.
+// Simulated calls from the executors to inventory and payment, and from payment to the provider.
 #include <algorithm>
 #include <utility>
 
@@ -13,7 +13,8 @@ using order_executor::OutgoingCall;
 using order_executor::Participant;
 
 constexpr uint64_t kCallDeadlineUs = 2 * kSecond;
-constexpr uint64_t kProviderPatienceUs = 1'500 * kMs;  // of payment, with one call
+// How long payment waits for the provider in one call.
+constexpr uint64_t kProviderPatienceUs = 1'500 * kMs;
 
 size_t number_of(Participant participant) {
   return static_cast<size_t>(participant);
@@ -21,7 +22,8 @@ size_t number_of(Participant participant) {
 
 }  // namespace
 
-// A provider's requests and answers are lost, and some requests arrive when nobody waits any more.
+// Wraps the provider. Drops some requests and responses, and delivers some requests after the
+// caller has timed out.
 class Shop::ProviderLine final : public payment::Provider {
  public:
   explicit ProviderLine(Shop& shop) : shop_(shop), provider_(shop.participants_.provider()) {}
@@ -58,7 +60,7 @@ class Shop::ProviderLine final : public payment::Provider {
  private:
   template <class Call>
   absl::StatusOr<payment::ProviderAnswer> over(Call call) {
-    const absl::Status silence = absl::DeadlineExceededError("no answer");
+    const absl::Status silence = absl::DeadlineExceededError("timed out");
     if (!shop_.chance(shop_.conditions_.lost_percent)) return call();
     switch (shop_.random_.below(3)) {
       case 0:
@@ -80,9 +82,9 @@ void Shop::call(Node& node, Replica::OutgoingList list) {
   judge_call(node, list.call);
   const auto asked = std::make_shared<Asked>(Asked{&node, node.life, std::move(list)});
   at(node, kCallDeadlineUs,
-     [this, asked] { end(asked, absl::DeadlineExceededError("no answer")); });
+     [this, asked] { end(asked, absl::DeadlineExceededError("timed out")); });
   if (chance(conditions_.lost_percent)) return;
-  // One that is long under way outlives its leader.
+  // A slow call can outlive the leader that sent it.
   const bool slow = now_us_ < node.slow_calls_until_us || chance(2);
   at(within(slow ? 4 * kSecond : 4 * kMs), [this, asked] { arrive(asked); });
 }
@@ -97,7 +99,7 @@ void Shop::arrive(const AskedPtr& asked) {
   reply(asked, std::move(answers));
 }
 
-// Two transactions, with the provider between them.
+// Runs payment's two transactions, with the provider calls between them.
 void Shop::pay(const AskedPtr& asked) {
   const OutgoingCall& call = asked->list.call;
   const uint64_t newest = newest_fence_[number_of(call.participant)];
@@ -117,7 +119,7 @@ void Shop::pay(const AskedPtr& asked) {
     if (now_us_ < away_until_us_[number_of(asked_for.participant)]) return;
     const uint64_t newest_now = newest_fence_[number_of(asked_for.participant)];
     Answers answers = participants_.finish_payment(*begun);
-    // The others were answered by the first transaction.
+    // Check only the orders with a task; the first transaction produced the other results.
     Answers finished;
     for (const payment::Task& task : begun->begun.tasks) finished.push_back(answers[task.index]);
     judge_answers(asked_for, newest_now, finished);
@@ -125,7 +127,8 @@ void Shop::pay(const AskedPtr& asked) {
   });
 }
 
-// One conversation an order and step at a time: whoever asks again waits for the same one.
+// Starts a provider job and returns its end time. At most one job runs per order and step; a
+// repeated call waits for the running one.
 uint64_t Shop::converse(const order_executor::FakeParticipants::PaymentCall& call,
                         const payment::Task& task) {
   const std::string& order_id = call.orders[task.index].order_id;

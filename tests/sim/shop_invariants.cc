@@ -1,4 +1,4 @@
-// What must hold in the shop, whatever fails: docs/protocol.md, told by what can be seen.
+// The invariants of ShopSimulation: the externally observable rules of docs/protocol.md.
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
@@ -24,27 +24,27 @@ void Shop::violated(const std::string& what) {
 void Shop::judge(Node& node) {
   const order_executor::OrderMachine& machine = node.replica->machine();
   trace_.event(now_us_, "step", node.id, machine.applied_index(), node.replica->term());
-  // An operator's entry may find that another one was faster.
-  if (machine.illegal() > administered_) violated("an entry asked for an illegal move");
+  // An operator's entry may lose a race and be illegal when applied; no other entry may be illegal.
+  if (machine.illegal() > administered_) violated("an entry requested an illegal state transition");
   judge_agreement(node);
 }
 
-// No member has skipped an entry or applied another, and none is ahead of what all can read (G5,
-// G6).
+// Checks that all nodes have the same state at the same index, and that the cluster's format is
+// readable by every node (G5, G6).
 void Shop::judge_agreement(const Node& node) {
   const order_executor::OrderMachine& machine = node.replica->machine();
   const auto [state, first] = states_.emplace(machine.applied_index(), machine.state_hash());
   if (!first && state->second != machine.state_hash()) {
-    violated(absl::StrCat("node ", node.id, " has another state after entry ", state->first));
+    violated(absl::StrCat("node ", node.id, " has a different state after entry ", state->first));
   }
   for (const auto& [id, other] : nodes_) {
     if (machine.format() <= other.agrees_to) continue;
-    violated(absl::StrCat("the format is ", machine.format(), ", and node ", id, " is older"));
+    violated(absl::StrCat("the format is ", machine.format(), ", but node ", id, " is older"));
   }
 }
 
-// Whoever begins to lead knows every order that was promised before its term (S1, G1): one that
-// stood still may begin when others have led since.
+// Checks that a new leader has every unfinished order that was acknowledged before its term (S1,
+// G1). Later terms are excluded, because a paused node may start leading after it has been deposed.
 void Shop::judge_new_leader(Node& node, const std::vector<Transition>& unretired) {
   outcome_.elections += node.term == node.replica->term() ? 0 : 1;
   node.term = node.replica->term();
@@ -59,8 +59,8 @@ void Shop::judge_new_leader(Node& node, const std::vector<Transition>& unretired
     const auto row = rows_.find(id);
     const bool ended = row != rows_.end() && orders::terminal(row->second.state);
     if (!ended) {
-      violated(absl::StrCat(id.value, " was accepted, and leader ", node.id, " of term ", node.term,
-                            " does not know it"));
+      violated(absl::StrCat(id.value, " was accepted, but leader ", node.id, " of term ", node.term,
+                            " does not have it"));
     }
   }
 }
@@ -84,18 +84,18 @@ void Shop::judge_turns(Node& node, const std::vector<Transition>& transitions) {
   }
 }
 
-// A participant is asked only about what the log already holds (E1), to undo or to complete only
-// what is decided (E3).
+// Checks that a participant is called only for orders in the log (E1), and that Commit and Abort
+// are sent only after the matching decision (E3).
 void Shop::judge_call(const Node& node, const order_executor::OutgoingCall& call) {
   for (const auto& order : call.orders) {
     const order_executor::Order* known = node.replica->machine().order(order.id);
     constexpr Decision kNeeded[] = {Decision::kNone, Decision::kCommit, Decision::kAbort};
     if (known != nullptr && known->decision == kNeeded[static_cast<size_t>(call.call)]) continue;
-    violated(absl::StrCat(order.id.value, " is asked about before the log has the decision"));
+    violated(absl::StrCat(order.id.value, " is in a call that does not match the logged decision"));
   }
 }
 
-// Once a newer leader was obeyed, an older one is not (P3).
+// Checks that a participant rejects an older leader's calls after a newer leader's call (P3).
 void Shop::judge_answers(const order_executor::OutgoingCall& call, uint64_t newest_fence,
                          const Answers& answers) {
   uint64_t& newest = newest_fence_[static_cast<size_t>(call.participant)];
@@ -103,12 +103,13 @@ void Shop::judge_answers(const order_executor::OutgoingCall& call, uint64_t newe
   if (call.fence >= newest_fence) return;
   for (const auto& [answer, clock, host, events] : answers) {
     if (answer.state == ParticipantState::kStaleFence) continue;
-    violated(absl::StrCat("the leader of term ", call.fence, " was obeyed about ", answer.id.value,
-                          " after that of term ", newest_fence));
+    violated(absl::StrCat("a call of term ", call.fence, " for ", answer.id.value,
+                          " was accepted after a call of term ", newest_fence));
   }
 }
 
-// What an order's state says about stock and money is true at the moment at which it says so.
+// Checks that inventory and the provider are consistent with the order's state at the time of the
+// transition.
 void Shop::judge_order(const base::OrderId& id, State state, const std::string& reason) {
   const inventory::State held = participants_.held(id);
   const auto [authorised, captured, voided] = participants_.effects(id);
@@ -121,7 +122,7 @@ void Shop::judge_order(const base::OrderId& id, State state, const std::string& 
   } else if (state == State::kCanceled || state == State::kAccepted) {
     agrees = authorised == 0 && held == inventory::State::kNone;
   } else if (state == State::kNeedsAttention) {
-    // Nothing else in this world needs a person (E6).
+    // In this simulation, only a declined capture can make an order need attention (E6).
     agrees = reason == "payment: capture_refused" && captured == 0;
   }
   if (agrees) return;
@@ -136,9 +137,9 @@ std::string Shop::unfinished() const {
     if (node.replica == nullptr) return absl::StrCat("node ", id, " is down");
     if (node.replica->leading()) leader = &node;
   }
-  if (leader == nullptr) return "nobody leads";
+  if (leader == nullptr) return "there is no leader";
   for (const auto& [id, purchase] : purchases_) {
-    if (purchase.told == Told::kNothing) return absl::StrCat("nobody has answered ", id.value);
+    if (purchase.told == Told::kNothing) return absl::StrCat("no response for ", id.value);
     const auto row = rows_.find(id);
     if (purchase.told == Told::kRefused) continue;
     if (row == rows_.end()) return absl::StrCat(id.value, " has no row");
@@ -151,7 +152,7 @@ std::string Shop::unfinished() const {
     if (node.replica->machine().applied_index() != leader->replica->machine().applied_index()) {
       return absl::StrCat("node ", id, " is behind");
     }
-    if (node.replica->machine().format() < order_executor::kFormat) return "the format is old";
+    if (node.replica->machine().format() < order_executor::kFormat) return "the format is not upgraded";
   }
   return "";
 }
@@ -162,21 +163,21 @@ void Shop::judge_end() {
     if (!wrong.empty()) violated(wrong);
     const auto row = rows_.find(id);
     if (purchase.told == Told::kRefused) {
-      if (row != rows_.end()) violated(absl::StrCat(id.value, " was refused and has a row"));
+      if (row != rows_.end()) violated(absl::StrCat(id.value, " was rejected but has a row"));
       continue;
     }
     const State state = row->second.state;
     if (state != State::kNeedsAttention) judge_order(id, state, "at the end");
     if (purchase.told == Told::kCanceled && state != State::kCanceled) {
       violated(
-          absl::StrCat(id.value, " was canceled and is ", std::string(orders::to_text(state))));
+          absl::StrCat(id.value, " was canceled but is ", std::string(orders::to_text(state))));
     }
   }
   const uint64_t hash = nodes_.at(1).replica->machine().state_hash();
   for (const auto& [id, node] : nodes_) {
     outcome_.committed = std::max(outcome_.committed, node.replica->machine().applied_index());
     if (node.replica->machine().state_hash() != hash) {
-      violated(absl::StrCat("nodes 1 and ", id, " have applied the same and differ"));
+      violated(absl::StrCat("nodes 1 and ", id, " have the same applied index but different states"));
     }
   }
 }

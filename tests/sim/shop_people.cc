@@ -1,4 +1,4 @@
-// Who comes to the shop: shoppers, processes that send their orders again, operators.
+// The clients of ShopSimulation: shoppers, processes that resubmit orders, and operators.
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
@@ -16,7 +16,7 @@ constexpr base::DurationMs kAcceptMs = 20'000;
 void Shop::shop() {
   if (healed_) return;
   at(within(2 * conditions_.shopper_every_us), [this] { shop(); });
-  // A sale opens, and everybody comes at once: the queue grows.
+  // A burst of orders, as at the start of a sale, makes the queue grow.
   const uint64_t orders = chance(conditions_.sale_percent) ? 20 + random_.below(60) : 1;
   for (uint64_t i = 0; i < orders; ++i) buy();
 }
@@ -32,13 +32,13 @@ void Shop::buy() {
   order.accept_before_ms = kShopOpens + now_ms() + kAcceptMs;
   purchases_[id] = {std::move(order)};
   submit(id);
-  // Most who cancel do so at once.
+  // Most cancellations follow the order immediately.
   if (chance(10)) at(within(chance(70) ? 100 * kMs : 2 * kSecond), [this, id] { cancel(id); });
-  // Somebody else has taken the order over, or the network kept the request for long.
+  // A late duplicate: another process took the order over, or the network delayed the request.
   if (chance(25)) at(within(kAcceptMs * kMs), [this, id] { deliver(id); });
 }
 
-// To anybody, and the same bytes again while there is no answer.
+// Submits the order, and resends it every 500 ms until it has a result.
 void Shop::submit(const base::OrderId& id) {
   if (purchases_.at(id).told != Told::kNothing) return;
   at(500 * kMs, [this, id] { submit(id); });
@@ -50,8 +50,8 @@ void Shop::deliver(const base::OrderId& id) {
   const auto row = rows_.find(id);
   const bool over = purchase.told == Told::kRefused ||
                     (row != rows_.end() && orders::terminal(row->second.state));
-  // Whoever takes an order over writes a later accept_before first; not for one that has ended.
-  // What he sends then may itself be long under way.
+  // A takeover first stores a later accept_before, unless the order has ended. Its Submit may also
+  // be delayed for a long time.
   const bool taken_over = !over && chance(20);
   if (taken_over) purchase.submit.accept_before_ms = kShopOpens + now_ms() + kAcceptMs;
   at(within(taken_over && chance(50) ? kAcceptMs * kMs : 5 * kMs), [this, order = purchase.submit] {
@@ -73,15 +73,15 @@ void Shop::hear(uint64_t term, const Submit& order, const Replica::Submitted& an
   Purchase& purchase = purchases_.at(order.id);
   if (answer.outcome == Heard::kAccepted || answer.outcome == Heard::kKnown) {
     if (purchase.told == Told::kRefused) {
-      violated(absl::StrCat(order.id.value, " was refused for good and then accepted"));
+      violated(absl::StrCat(order.id.value, " was accepted after a final rejection"));
     }
     if (purchase.told == Told::kNothing) purchase.told = Told::kAccepted;
     purchase.accepted_in = std::min(purchase.accepted_in, term);
     ++outcome_.acknowledged;
   }
   if (answer.outcome != Heard::kExpired || purchase.told != Told::kNothing) return;
-  // One that has ended is forgotten in time: whether there was one, its row says. And what was
-  // written with a later time may still be accepted.
+  // The state machine eventually drops finished orders, so only the row shows whether the order was
+  // accepted. A Submit with a later accept_before may also still be accepted.
   if (rows_.contains(order.id)) {
     purchase.told = Told::kAccepted;
   } else if (order.accept_before_ms == purchase.submit.accept_before_ms) {
@@ -101,7 +101,7 @@ void Shop::cancel(const base::OrderId& id) {
   });
 }
 
-// Parked orders are looked at; now and then one is aborted that goes on by itself.
+// Retries or aborts orders that need attention, and occasionally aborts an executing order.
 void Shop::operate() {
   if (healed_) return;
   at(within(2 * kSecond), [this] { operate(); });

@@ -1,4 +1,4 @@
-// The loop: one event after another, in the order of simulated time.
+// The event loop of Simulation, which handles events in the order of simulated time.
 #include "tests/sim/simulation.h"
 
 #include <algorithm>
@@ -53,8 +53,8 @@ Outcome Simulation::run() {
     }
     now_us_ = event.at_us;
     handle(event);
-    // A few hundred thousand are usual: messages that beget messages without end are a fault too.
-    if (trace_.events() > kEventsMax) judge_.violated("a storm of messages");
+    // A run normally has a few hundred thousand events. Many more indicate an endless message loop.
+    if (trace_.events() > kEventsMax) judge_.violated("message storm: too many events");
     if (healed_ && event.kind == EventKind::kTick && recovered()) break;
     if (now_us_ > end_us) {
       outcome_.halted = !can_recover();
@@ -84,7 +84,6 @@ bool Simulation::chance(double probability) {
          static_cast<double>(random_.next() >> 11) < probability * static_cast<double>(1ull << 53);
 }
 
-// Between half and one and a half of the mean.
 uint64_t Simulation::spread(uint64_t mean_us) {
   return mean_us / 2 + random_.below(mean_us + 1);
 }
@@ -107,7 +106,7 @@ void Simulation::handle(const Event& event) {
   }
   if (node.member == nullptr) return;
   if (now_us_ < node.paused_until) {
-    // The network and the disk wait for the process; its own clock has not moved.
+    // Postpone the event until the pause ends. The node's own clock does not advance meanwhile.
     if (event.kind == EventKind::kLetter) {
       free_letters_.pop_back();
       letters_[event.letter] = std::move(bytes);
@@ -139,7 +138,7 @@ void Simulation::deliver(Node& node, raft::NodeId from, const std::string& bytes
   trace_.event(now_us_, "deliver", node.id, from, static_cast<uint64_t>(bytes[0]), bytes.size());
   const auto* message = content ? std::get_if<raft::Message>(&*content) : nullptr;
   if (message != nullptr && trace_.keeps_text()) trace_.note(raft::describe(*message));
-  if (!content) return;  // damaged on its way: a checksum found it
+  if (!content) return;  // The checksum detected corruption in transit.
   (void)node.member->receive(from, std::move(*content));
   settle(node);
 }
@@ -148,7 +147,7 @@ void Simulation::propose() {
   schedule(spread(environment_.proposal_every_us), EventKind::kPropose, 0);
   Node* node = random_.below(2) == 0 ? believed_leader() : nullptr;
   if (node == nullptr) node = pick(true);
-  // The last one has been made: let it come to rest.
+  // After the final proposal, propose nothing more so that the cluster becomes quiescent.
   if (node == nullptr || now_us_ < node->paused_until || final_proposal_ != 0) return;
   const uint64_t number = ++proposals_;
   const std::string entry = make_entry(environment_.machine, number, now_us_ / kMs,
@@ -195,7 +194,7 @@ void Simulation::settle(Node& node) {
   if (node.doubts && !core.doubt().has_value()) {
     ++outcome_.repairs;
     node.damaged = false;
-    // What it once held and nobody else did counts no more.
+    // Uncommitted entries that the node held before the corruption are no longer expected.
     DurableModel now;
     now.take(node.member->log().storage());
     judge_.on_repaired(node.id, models_.at(node.id), now);
@@ -259,7 +258,7 @@ void Simulation::finish_write(Node& node) {
   const auto write = std::exchange(node.write, nullptr);
   node.member->written(*write, status);
   if (!node.member->health().ok()) {
-    // What the write left behind may be there or not: as if it had not happened.
+    // The failed write may or may not be on disk; the model treats it as unacknowledged.
     node.write = nullptr;
     trace_.note(std::string(node.member->health().message()));
     stop(node, chance(0.5));

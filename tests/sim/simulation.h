@@ -15,32 +15,36 @@
 
 namespace bookstore::sim {
 
+// The result and counters of one simulated seed.
 struct Outcome {
-  // Empty: every property held and the group recovered.
+  // Empty if all invariants held and the cluster recovered or halted.
   std::string violation;
-  // The group could not be asked to recover: its fault plan cost it a quorum for good.
+  // True if the faults permanently destroyed the quorum, so that recovery was not required.
   bool halted = false;
   uint64_t trace_hash = 0;
   uint64_t events = 0;
   uint64_t faults[kFaults] = {};
-  uint64_t acknowledged = 0;  // proposals
-  uint64_t committed = 0;     // entries
-  uint64_t elections = 0;     // that somebody won
+  uint64_t acknowledged = 0;  // Proposals.
+  uint64_t committed = 0;  // Entries.
+  uint64_t elections = 0;  // Elections won.
   uint64_t reads = 0;
   uint64_t restarts = 0;
-  uint64_t repairs = 0;    // members that had lost entries and got them back
-  uint64_t failed = 0;     // nodes given up: their disks had lied, or were beyond repair
-  uint64_t snapshots = 0;  // installed from a leader
+  uint64_t repairs = 0;  // Completed log repairs.
+  uint64_t failed = 0;  // Nodes lost to write faults or unrepairable corruption.
+  uint64_t snapshots = 0;  // Snapshots installed from a leader.
 };
 
-// One seed: a group of the production core and log, its world, and what the world does to it. First
-// faults for `fault_us`, then the world heals and the group has to go on. Nothing in it looks at a
-// clock or a thread: the same seed gives the same trace.
+// Deterministic simulation of a Raft cluster for one seed. The production core, log and driver run
+// on a simulated clock, network and disk. Faults are injected for `fault_us` of simulated time;
+// then they are healed and the cluster must recover. It uses no real clock and no threads, so the
+// same seed always gives the same trace. Not thread-safe.
 class Simulation {
  public:
+  // If `keep_text` is true, the trace is kept as text as well as hashed.
   Simulation(uint64_t seed, uint64_t fault_us, bool keep_text);
   ~Simulation();
 
+  // Runs until the cluster recovers, halts or violates an invariant. Call it once.
   Outcome run();
   const std::string& trace_text() const { return trace_.text(); }
   const Environment& environment() const { return environment_; }
@@ -50,25 +54,26 @@ class Simulation {
     raft::NodeId id = 0;
     std::unique_ptr<order_executor::SimulatedDisk> disk;
     std::unique_ptr<JudgedMachine> machine;
-    std::unique_ptr<order_executor::Member> member;  // null: down
+    std::unique_ptr<order_executor::Member> member;  // Null while the node is down.
     std::unique_ptr<base::SeededRandom> random;
-    uint64_t life = 0;  // events of an earlier one are stale
+    uint64_t life = 0;  // Events of earlier incarnations are dropped.
     uint64_t tick_us = 0;
     uint64_t paused_until = 0;
-    uint64_t slow_until = 0;     // disk
-    bool failed = false;         // for good
-    bool damaged = false;        // its disk was changed behind its back
-    bool doubts = false;         // as last seen
-    bool loss_is_noted = false;  // on its disk, also for a while after the repair
-    std::unique_ptr<const order_executor::GroupLog::Write> write;  // under way
+    uint64_t slow_until = 0;  // The disk is slow until this time.
+    bool failed = false;  // Permanently failed.
+    bool damaged = false;  // A fault has corrupted its disk.
+    bool doubts = false;  // Under log repair when last observed.
+    bool loss_is_noted = false;  // The disk records a loss; stays set for a while after the repair.
+    std::unique_ptr<const order_executor::GroupLog::Write> write;  // In flight.
     raft::SnapshotPtr save;
-    // What the disk holds if a write that nobody confirmed is there all the same.
+    // The disk's contents if the last unacknowledged write did reach it.
     std::optional<DurableModel> unconfirmed;
-    raft::ConfState configuration;  // as last applied, also while it is down
+    raft::ConfState configuration;  // The last applied one; kept while the node is down.
     bool fail_sync = false;
     bool die_in_write = false;
-    std::map<std::string, raft::Index> reads;  // by context: what it must see
-    raft::Index saved = 0;                     // the newest snapshot that its disk has confirmed
+    // The minimum index of each pending read, by context.
+    std::map<std::string, raft::Index> reads;
+    raft::Index saved = 0;  // The index of the newest snapshot that the disk has acknowledged.
   };
   enum class EventKind : uint8_t {
     kTick,
@@ -87,7 +92,7 @@ class Simulation {
     raft::NodeId node;
     uint64_t life;
     raft::NodeId from;
-    uint32_t letter;  // in letters_; or the fault
+    uint32_t letter;  // An index into messages_, or the Fault.
     bool operator>(const Event& other) const {
       return std::tie(at_us, sequence) > std::tie(other.at_us, other.sequence);
     }
@@ -106,22 +111,25 @@ class Simulation {
   void deliver(Node& node, raft::NodeId from, const std::string& bytes);
   void propose();
   void read();
-  // What a step of a node leaves to do: letters, writes, reads; and whether it was right.
+  // Checks the invariants after a node's step, then processes its messages, reads and writes.
   void settle(Node& node);
   void send(Node& from, const Letter& letter);
   void finish_write(Node& node);
   void finish_save(Node& node);
   bool chance(double probability);
+  // Returns a random duration between 0.5 and 1.5 times `mean_us`.
   uint64_t spread(uint64_t mean_us);
 
-  // lives.cc
+  // node_lifecycle.cc
   void add_node(raft::NodeId id, bool founder);
   void start(Node& node);
   void stop(Node& node, bool power_loss);
   void judge_recovery(Node& node);
   void give_up(Node& node, const std::string& why);
+  // Returns a random node that is up (or down) and has not failed, or null if there is none.
   Node* pick(bool up);
-  // Whom a client with old news takes for the leader: of several the one that was deposed.
+  // Returns the leader that a client with stale information would use: the one with the lowest
+  // term. Returns null if there is no leader.
   Node* believed_leader();
 
   // faults.cc
@@ -136,7 +144,6 @@ class Simulation {
 
   // recovery.cc
   void heal();
-  void recover();
   bool can_recover();
   bool recovered();
   std::string stuck() const;

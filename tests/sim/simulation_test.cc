@@ -1,5 +1,5 @@
-// The fast slice of the simulator, and that it is deterministic. A failing seed is replayed with
-// the command in the message.
+// Runs a small number of seeds in the fast suite and checks that the simulator is deterministic. A
+// failure message contains the command that replays the seed.
 #include <gtest/gtest.h>
 
 #include "tests/sim/runner.h"
@@ -16,12 +16,12 @@ std::string told(const Plan& plan, const Report& report) {
   return text;
 }
 
-TEST(Simulation, ThreeHundredSeedsKeepEveryPromise) {
+TEST(Simulation, InvariantsHoldForThreeHundredSeeds) {
   const Plan plan{.first_seed = 1, .seeds = 300, .minutes = 0.5, .jobs = 2};
   const Report report = run_seeds(plan);
   EXPECT_EQ(report.seeds, 300u);
   EXPECT_TRUE(report.failures.empty()) << told(plan, report);
-  // A world in which nothing happens would keep every promise too.
+  // Guard against a vacuous pass: an idle simulation would also satisfy every invariant.
   EXPECT_GT(report.sum.committed, 10'000u);
   EXPECT_GT(report.sum.elections, 300u);
   EXPECT_GT(report.sum.repairs, 5u);
@@ -32,7 +32,7 @@ TEST(Simulation, ThreeHundredSeedsKeepEveryPromise) {
   }
 }
 
-TEST(Shop, WhatIsAcceptedIsExecutedOnceWhateverFails) {
+TEST(ShopSimulation, ExecutesAcceptedOrdersOnceUnderFaults) {
   const Plan plan{.world = World::kShop, .seeds = 60, .minutes = 0.5, .twice = 5, .jobs = 2};
   const Report report = run_seeds(plan);
   EXPECT_TRUE(report.failures.empty()) << told(plan, report);
@@ -41,7 +41,7 @@ TEST(Shop, WhatIsAcceptedIsExecutedOnceWhateverFails) {
   EXPECT_GT(report.sum.restarts, 80u);
 }
 
-TEST(Simulation, ASeedRunTwiceGivesTheSameTraceByteForByte) {
+TEST(Simulation, SameSeedGivesIdenticalTrace) {
   for (uint64_t seed = 1; seed <= 10; ++seed) {
     std::string first;
     std::string second;
@@ -52,7 +52,7 @@ TEST(Simulation, ASeedRunTwiceGivesTheSameTraceByteForByte) {
   }
 }
 
-TEST(Simulation, TheTraceDoesNotDependOnBeingKept) {
+TEST(Simulation, TraceHashIsIndependentOfKeepingText) {
   Outcome kept;
   Outcome hashed;
   std::string text;

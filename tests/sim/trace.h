@@ -5,16 +5,16 @@
 
 namespace bookstore::sim {
 
-// What happened, in order. Always a hash; as text where somebody wants to read or compare it. Two
-// runs of one seed have the same text, byte for byte.
+// The event trace of one simulation. It is always hashed, and optionally kept as text for reading
+// or comparison. Two runs of the same seed produce identical text. Not thread-safe.
 class Trace {
  public:
   explicit Trace(bool keeps_text) : keeps_text_(keeps_text) {}
 
-  // One event: `what` is a literal, the numbers are its story.
+  // Records an event. `name` is a string literal; the meaning of `a` to `d` depends on the event.
   void event(uint64_t now_us, const char* what, uint64_t a = 0, uint64_t b = 0, uint64_t c = 0,
              uint64_t d = 0);
-  // A remark for the reader of a replay; not part of the hash.
+  // Adds a comment line to the text. It does not affect the hash.
   void note(const std::string& text);
 
   bool keeps_text() const { return keeps_text_; }

@@ -6,7 +6,7 @@ namespace bookstore::sim {
 namespace {
 
 constexpr uint64_t kFairEvery = 10;
-// Who was canceled after he was chosen leaves his turn to the next.
+// Tolerance for orders that are canceled after being chosen, which shifts their turn to the next.
 constexpr uint64_t kRaces = 3;
 
 }  // namespace
@@ -38,14 +38,14 @@ std::string Turns::begin(const std::vector<base::OrderId>& ids, uint64_t index) 
   for (const Place& place : places) {
     if (place < next->second) continue;
     if (place.index > oldest->second.index || ++begun_for_age_ > begun_ / kFairEvery + kRaces) {
-      return absl::StrCat(next->first.value, " was passed over");
+      return absl::StrCat(next->first.value, " was skipped in the dispatch order");
     }
   }
   begun_before_oldest_ = oldest->first == oldest_ ? begun_before_oldest_ + ids.size() : 0;
   oldest_ = oldest->first;
-  // A list is cut where no more may be executed, and chosen anew.
+  // Allow one extra batch: a batch is truncated at the executing capacity and then chosen again.
   if (begun_before_oldest_ > kFairEvery + order_executor::kBatchMax)
-    return absl::StrCat(oldest_.value, " waits for ever");
+    return absl::StrCat(oldest_.value, " is starved");
   return "";
 }
 

@@ -9,20 +9,21 @@
 
 namespace bookstore::sim {
 
-// Whose turn it is (docs/protocol.md T3), judged by what one leader did to orders. Of those that it
-// could choose from, the one with the smallest place is begun: the time at which it entered plus
-// its class's offset. Only one in ten may be the oldest instead, and one in ten has to be. An
-// entry comes some time after it was chosen, so what entered since the last Begin does not count.
+// Checks the dispatch order of one leader against docs/protocol.md T3, for ShopSimulation. The
+// leader must begin the eligible order with the smallest key, which is its enqueue time plus the
+// offset of its shipping class. To prevent starvation, one order in ten must be the oldest instead,
+// and no more than that may be. A Begin entry is applied some time after its orders were chosen, so
+// orders enqueued since the previous Begin are not eligible.
 class Turns {
  public:
-  // `applied` is the leader's last entry when it begins to lead.
+  // `applied` is the leader's applied index when it starts leading.
   Turns(const order_executor::Configure& queue, uint64_t applied)
       : queue_(queue), chosen_at_(applied) {}
 
   void enter(const base::OrderId& id, order_executor::ShippingClass shipping_class, uint64_t index,
              base::WallMs time_ms);
   void leave(const base::OrderId& id) { waiting_.erase(id); }
-  // One Begin entry. Empty, or who was passed over.
+  // Checks the Begin entry at `index`. Returns the violation, or an empty string.
   std::string begin(const std::vector<base::OrderId>& ids, uint64_t index);
 
  private:
@@ -34,7 +35,7 @@ class Turns {
 
   const order_executor::Configure queue_;
   std::map<base::OrderId, Place> waiting_;
-  uint64_t chosen_at_;  // who chose knew the entries up to here
+  uint64_t chosen_at_;  // Orders enqueued up to this index are eligible.
   uint64_t begun_ = 0;
   uint64_t begun_for_age_ = 0;
   base::OrderId oldest_;

@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
-"""A rolling upgrade of the order executor under load, with real processes.
+"""Tests a rolling upgrade of the order executor under load, with real processes.
 
 usage: rolling_upgrade.py BINARIES ORDER_EXECUTOR_AHEAD [OPTIONS OF up…]
 
-Three members of this version are replaced one after the other by a build whose format is one higher, and whoever
-leads is killed in each phase. The format has to rise when the last one is new and not before; an old member is
-refused from then on; all states are equal, and the audit is clean.
+Replaces three members, one at a time, with a build whose format version is one higher, and kills the leader in each
+phase. Checks that the format version rises only after the last member is upgraded, that an old member is rejected
+from then on, that all state hashes match, and that the audit passes.
 """
 import json
 import os
@@ -19,25 +19,25 @@ import threading
 import time
 import urllib.request
 
-PATIENCE_S = 90
-LOOK_AGAIN_S = 0.1
+TIMEOUT_S = 90
+POLL_INTERVAL_S = 0.1
 ORDERS_PER_SECOND = 20
-CROWD_S = 15  # then its orders are followed to their ends, and the next crowd comes
+LOAD_RUN_S = 15  # each run then waits for its orders to finish before the next one starts
 
 
 class Failed(Exception):
     pass
 
 
-def expect(condition, what):
+def expect(condition, message):
     if not condition:
-        raise Failed(what)
+        raise Failed(message)
 
 
 class Platform:
     def __init__(self, binaries, ahead, options):
         self.folder = pathlib.Path(tempfile.mkdtemp(prefix="bookstore-upgrade-"))
-        self.folder.chmod(0o755)  # the database's user must get through
+        self.folder.chmod(0o755)  # the database user must be able to traverse it
         self.bin = self.folder / "bin"
         self.bin.mkdir()
         for name in os.listdir(binaries):
@@ -54,7 +54,7 @@ class Platform:
         return done.stdout
 
     def up(self):
-        """Does not wait for the books' vectors, as `up --detach` would: nobody searches."""
+        """Starts the platform. Unlike `up --detach`, does not wait for the vectors, which the test does not use."""
         port = 20000 + os.getpid() % 10000
         command = [self.bin / "bookstore", "up", "--http", str(port), "--executors", "3", *self.options]
         with open(self.folder / "up.log", "w") as output:
@@ -63,14 +63,14 @@ class Platform:
 
         def is_ready():
             try:
-                with urllib.request.urlopen(f"http://127.0.0.1:{port}/readyz", timeout=5) as answer:
-                    return answer.status == 200 and all(self.votes(member) for member in (1, 2, 3))
+                with urllib.request.urlopen(f"http://127.0.0.1:{port}/readyz", timeout=5) as response:
+                    return response.status == 200 and all(self.is_healthy_voter(member) for member in (1, 2, 3))
             except OSError:
                 return False
-        wait_for(is_ready, "the platform does not start")
+        wait_for(is_ready, "the platform did not start")
 
-    def provide(self, version):
-        """Whoever starts from now on gets that file; who runs keeps its own."""
+    def install(self, version):
+        """Replaces the executor binary for future starts. Running members are unaffected."""
         shutil.copy2(self.files[version], self.bin / "new")
         os.replace(self.bin / "new", self.bin / "order_executor")
 
@@ -79,138 +79,138 @@ class Platform:
         services = json.loads((self.state / "status.json").read_text())["services"]
         return next(service for service in services if service["name"] == name)
 
-    def group(self):
+    def cluster_status(self):
         return json.loads(self.run("bookstorectl", "cluster", "status", "--json", check=False) or "{}")
 
     def row(self, member):
-        return next((row for row in self.group().get("members", ()) if row["id"] == member), {})
+        return next((row for row in self.cluster_status().get("members", ()) if row["id"] == member), {})
 
     def kill(self, member, version):
-        """It comes back as that version."""
-        self.provide(version)
+        """Kills the member; the supervisor restarts it as `version`."""
+        self.install(version)
         self.versions[member] = version
         pid = self.process(member)["pid"]
         os.kill(pid, signal.SIGKILL)
-        wait_for(lambda: self.process(member)["pid"] != pid, f"member {member} is not started again")
+        wait_for(lambda: self.process(member)["pid"] != pid, f"member {member} was not restarted")
 
     def replace(self, member, version):
         self.kill(member, version)
-        self.wait_well(member)
+        self.wait_healthy(member)
 
-    def votes(self, member):
+    def is_healthy_voter(self, member):
         row = self.row(member)
         return row.get("role") in ("leader", "follower") and not row["problem"]
 
-    def wait_well(self, member):
-        wait_for(lambda: self.votes(member), f"member {member} does not come back")
+    def wait_healthy(self, member):
+        wait_for(lambda: self.is_healthy_voter(member), f"member {member} did not recover")
 
     def kill_leader(self):
-        wait_for(lambda: self.group().get("leader"), "nobody leads")
-        leader = self.group()["leader"]
-        print(f"  member {leader} led and is killed", flush=True)
+        wait_for(lambda: self.cluster_status().get("leader"), "the cluster has no leader")
+        leader = self.cluster_status()["leader"]
+        print(f"  killing the leader, member {leader}", flush=True)
         self.replace(leader, self.versions[leader])
 
     def format(self):
-        wait_for(lambda: self.group().get("format"), "nobody leads")
-        return self.group()["format"]
+        wait_for(lambda: self.cluster_status().get("format"), "the cluster has no leader")
+        return self.cluster_status()["format"]
 
     def states_are_equal(self):
-        """After the same entry, as each member says of itself."""
-        states = {(row["compared"], row["state"]) for row in self.group()["members"]}
+        """Returns whether all members report the same state hash at the same log index."""
+        states = {(row["state_index"], row["state_hash"]) for row in self.cluster_status()["members"]}
         return len(states) == 1 and next(iter(states))[0] > 0
 
 
-class Shoppers(threading.Thread):
-    """One crowd after the other, until they are told to stop. Each crowd's orders are audited."""
+class LoadGenerator(threading.Thread):
+    """Runs the checkout benchmark repeatedly until stopped. Each run audits its orders."""
 
     def __init__(self, platform):
         super().__init__()
         self.platform = platform
-        self.closing = threading.Event()
+        self.stopping = threading.Event()
         self.accepted = 0
-        self.complaint = ""
+        self.error = ""
 
     def run(self):
-        while not self.closing.is_set() and not self.complaint:
-            crowd = subprocess.run(
+        while not self.stopping.is_set() and not self.error:
+            result = subprocess.run(
                 [self.platform.bin / "bookstore_bench", "bench", "checkout", "--state", self.platform.state, "--rate",
-                 str(ORDERS_PER_SECOND), "--seconds", str(CROWD_S), "--warm-up", "0", "--json"],
+                 str(ORDERS_PER_SECOND), "--seconds", str(LOAD_RUN_S), "--warm-up", "0", "--json"],
                 capture_output=True, text=True)
-            if crowd.returncode != 0:
-                self.complaint = f"an order was lost, or paid wrongly: {crowd.stdout}{crowd.stderr}"
+            if result.returncode != 0:
+                self.error = f"an order was lost or charged incorrectly: {result.stdout}{result.stderr}"
             else:
-                self.accepted += json.loads(crowd.stdout)["accepted"]
+                self.accepted += json.loads(result.stdout)["accepted"]
 
-    def go_home(self):
-        self.closing.set()
+    def stop(self):
+        self.stopping.set()
         self.join()
 
 
-def wait_for(is_so, complaint):
-    until = time.monotonic() + PATIENCE_S
+def wait_for(condition, error):
+    until = time.monotonic() + TIMEOUT_S
     while time.monotonic() < until:
-        if is_so():
+        if condition():
             return
-        time.sleep(LOOK_AGAIN_S)
-    raise Failed(complaint)
+        time.sleep(POLL_INTERVAL_S)
+    raise Failed(error)
 
 
 def upgrade(platform):
     phase = lambda text: print(text, flush=True)
     old = platform.format()
-    phase(f"all of this version: format {old}")
+    phase(f"all members run the current version: format {old}")
     platform.kill_leader()
     for member in (3, 2):
-        phase(f"member {member} becomes the next version")
+        phase(f"upgrading member {member}")
         platform.replace(member, "next")
         platform.kill_leader()
         wait_for(platform.states_are_equal, "the versions have different states")
         expect(platform.format() == old, "the format rose before member 1 could read it")
-    phase("member 3 goes back, and on again")
+    phase("downgrading and upgrading member 3 again")
     platform.replace(3, "this")
     platform.replace(3, "next")
     expect(platform.format() == old, "the format rose before member 1 could read it")
 
-    phase("member 1 becomes the next version")
+    phase("upgrading member 1")
     platform.replace(1, "next")
-    wait_for(lambda: platform.format() == old + 1, "the format does not rise")
+    wait_for(lambda: platform.format() == old + 1, "the format did not rise")
     phase(f"format {old + 1}")
     platform.kill_leader()
-    expect(platform.format() == old + 1, "the format fell")
+    expect(platform.format() == old + 1, "the format was lowered")
 
-    phase("member 2 goes back, which it must not")
+    phase("downgrading member 2, which must be rejected")
     platform.kill(2, "this")
-    refusal = f"reads formats up to {old}, and its group writes {old + 1}: install version "
+    expected_error = f"reads formats up to {old}, and its cluster writes {old + 1}: install version "
     log = platform.state / "logs"
-    wait_for(lambda: any(refusal in file.read_text(errors="replace") for file in log.glob("executor-2*")),
-             f"member 2 does not say '{refusal}…'")
-    expect(platform.row(2).get("role") != "leader", "it leads")
-    platform.provide("next")
-    if platform.row(2).get("role") != "silent":  # it runs, and takes no part
+    wait_for(lambda: any(expected_error in file.read_text(errors="replace") for file in log.glob("executor-2*")),
+             f"member 2 did not log '{expected_error}…'")
+    expect(platform.row(2).get("role") != "leader", "the downgraded member became leader")
+    platform.install("next")
+    if platform.row(2).get("role") != "unreachable":  # still running, but not participating
         platform.kill(2, "next")
-    platform.wait_well(2)
+    platform.wait_healthy(2)
     wait_for(platform.states_are_equal, "the states differ")
 
 
 def main(binaries, ahead, *options):
     platform = Platform(binaries, ahead, options)
-    shoppers = Shoppers(platform)
+    load = LoadGenerator(platform)
     try:
         platform.up()
-        shoppers.start()
+        load.start()
         upgrade(platform)
-        shoppers.go_home()
-        expect(not shoppers.complaint, shoppers.complaint)
-        expect(shoppers.accepted > 100, f"only {shoppers.accepted} orders were accepted")
-        print(platform.run("bookstore", "audit", "--wait", str(PATIENCE_S)), end="")
+        load.stop()
+        expect(not load.error, load.error)
+        expect(load.accepted > 100, f"only {load.accepted} orders were accepted")
+        print(platform.run("bookstore", "audit", "--wait", str(TIMEOUT_S)), end="")
         wait_for(platform.states_are_equal, "the states differ")
-        print(f"{shoppers.accepted} orders were accepted meanwhile, and each came to its end")
+        print(f"{load.accepted} orders were accepted during the upgrade, and all reached a final state")
     except Failed as failure:
         print(f"rolling_upgrade: {failure}; the folder {platform.folder} stays", file=sys.stderr)
         return 1
     finally:
-        if shoppers.is_alive():
-            shoppers.go_home()
+        if load.is_alive():
+            load.stop()
         platform.run("bookstore", "down", check=False)
     shutil.rmtree(platform.folder)
     return 0

@@ -1,14 +1,16 @@
-// Why a service is missing decides what a person must do: only one that has died comes back by itself. Pure.
+// Describes why a service is unavailable and what the operator should do. Only a process that has
+// exited is restarted automatically. Has no side effects.
 import type { Service } from './state';
 
-export const IF_IT_HANGS = 'One that hangs is not started again: `./bookstore status` has its pid, and after `kill -9` it comes back.';
+export const HUNG_PROCESS_ADVICE = 'A hung process is not restarted: find its pid with `./bookstore status` and run `kill -9` to force a restart.';
 
-// By the codes of /readyz. What is not known here is quoted.
-export function absence({ name, code, problem }: Pick<Service, 'name' | 'code' | 'problem'>): { is: string; todo: string } {
-  if (code === 'switched_off') return { is: 'is switched off', todo: `A person said that ${name} is not to be asked. End that under Breakers.` };
-  if (code === 'no_standby') return { is: 'waits for its standby', todo: `${name} says: \`${problem}\`` };
-  if (name === 'postgresql') return { is: 'is gone', todo: `Look at the database if this lasts: \`${problem}\`` };
-  if (code === 'no_answer') return { is: 'does not answer', todo: `Wait a moment. ${IF_IT_HANGS}` };
-  if (code === 'unreachable') return { is: 'is gone', todo: 'Nothing yet: one that has died is started again. If it stays away: `./bookstore logs`' };
-  return { is: 'is failing', todo: `Look into \`./bookstore logs\` if this lasts: ${problem}.` };
+// `code` is a check code of GET /readyz. An unknown code is reported with the service's `problem`
+// text.
+export function describeOutage({ name, code, problem }: Pick<Service, 'name' | 'code' | 'problem'>): { status: string; advice: string } {
+  if (code === 'forced_open') return { status: 'is disabled', advice: `An operator forced the breaker of ${name} open. Clear the override under Breakers.` };
+  if (code === 'no_standby') return { status: 'is waiting for its standby', advice: `${name} reports: \`${problem}\`` };
+  if (name === 'postgresql') return { status: 'is down', advice: `Check the database if this persists: \`${problem}\`` };
+  if (code === 'unresponsive') return { status: 'is unresponsive', advice: `Wait a moment. ${HUNG_PROCESS_ADVICE}` };
+  if (code === 'unreachable') return { status: 'is down', advice: 'None yet: a crashed process restarts automatically. If it stays down: `./bookstore logs`' };
+  return { status: 'is failing', advice: `Check \`./bookstore logs\` if this persists: ${problem}.` };
 }

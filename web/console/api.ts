@@ -1,31 +1,40 @@
-// The operators' part of the API. The browser keeps a cookie that no script can read; the header tells the
-// server that it is this page that wants a change, and not one that rides on the cookie.
-export class Refused extends Error {
+// Client for the admin API. The session is an HttpOnly cookie. Every request also carries the
+// Bookstore-Console header, which the server requires on changes as protection against cross-site
+// request forgery.
+// An error response. `code` is its problem code.
+export class ApiError extends Error {
   constructor(readonly status: number, readonly code: string, detail: string) { super(detail); }
 }
 
-const ANSWER_MS = 15_000;
+const TIMEOUT_MS = 15_000;
 
-export async function answerTo<T>(path: string, { headers, ...rest }: RequestInit = {}, withinMs = ANSWER_MS): Promise<{ status: number; body: T }> {
-  const answer = await fetch(path, { ...rest, headers: { 'Bookstore-Console': '1', ...headers }, signal: AbortSignal.timeout(withinMs) });
-  const body = answer.status === 204 ? null : await answer.json().catch(() => null);
-  if (answer.ok) return { status: answer.status, body };
-  if (answer.status === 401) signedOut();
-  throw new Refused(answer.status, body?.code ?? 'no_answer', body?.errors?.[0]?.detail || body?.detail || body?.title || `The server answered ${answer.status}.`);
+// Sends a request and returns the status and the parsed body (null if it has none). Throws ApiError
+// on an error response, and fetch's own error on a network failure or timeout. A 401 also calls the
+// onSignedOut() handler.
+export async function fetchWithStatus<T>(path: string, { headers, ...rest }: RequestInit = {}, timeoutMs = TIMEOUT_MS): Promise<{ status: number; body: T }> {
+  const response = await fetch(path, { ...rest, headers: { 'Bookstore-Console': '1', ...headers }, signal: AbortSignal.timeout(timeoutMs) });
+  const body = response.status === 204 ? null : await response.json().catch(() => null);
+  if (response.ok) return { status: response.status, body };
+  if (response.status === 401) signedOutHandler();
+  throw new ApiError(response.status, body?.code ?? 'unknown', body?.errors?.[0]?.detail || body?.detail || body?.title || `The server returned HTTP ${response.status}.`);
 }
 
-export const ask = async <T>(path: string, request?: RequestInit, withinMs?: number) => (await answerTo<T>(path, request, withinMs)).body;
+// Like fetchWithStatus(), but returns only the body.
+export const fetchJson = async <T>(path: string, request?: RequestInit, timeoutMs?: number) => (await fetchWithStatus<T>(path, request, timeoutMs)).body;
 
-export const said = (error: unknown) => (error instanceof Refused ? error.message : 'No answer. Look again before you press once more.');
+// Returns the text to show for a failed request. Without a response, the request may or may not
+// have taken effect.
+export const errorMessage = (error: unknown) => (error instanceof ApiError ? error.message : 'No response. Check the current state before you retry.');
 
-// ---- The session ---------------------------------------------------------------------------------------
+// ---- Session ----
 
 const SESSION = '/admin/v1/session';
-export const isSignedIn = () => ask<null>(SESSION).then(() => true);
-export const signIn = (token: string) => ask<null>(SESSION, { method: 'POST', headers: { Authorization: `Bearer ${token}` } });
-export const signOut = () => ask<null>(SESSION, { method: 'DELETE' }).catch((error) => {
-  if (!(error instanceof Refused && error.status === 401)) throw error;  // it had ended by itself
-}).then(() => signedOut());
+export const isSignedIn = () => fetchJson<null>(SESSION).then(() => true);
+export const signIn = (token: string) => fetchJson<null>(SESSION, { method: 'POST', headers: { Authorization: `Bearer ${token}` } });
+export const signOut = () => fetchJson<null>(SESSION, { method: 'DELETE' }).catch((error) => {
+  // 401: the session had already expired.
+  if (!(error instanceof ApiError && error.status === 401)) throw error;
+}).then(() => signedOutHandler());
 
-let signedOut = () => {};
-export const onSignedOut = (tell: () => void) => { signedOut = tell; };
+let signedOutHandler = () => {};
+export const onSignedOut = (handler: () => void) => { signedOutHandler = handler; };

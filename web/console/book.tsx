@@ -1,101 +1,102 @@
-// One book: what does it cost, how many stand on the shelf, and shall the shop sell it at all?
+// Editor for a single book: changes its price or stock count, or takes it off sale.
 import { useState, type FormEvent } from 'react';
 import { money, plain, type Money } from '../shared/money';
-import { Refused, ask, said } from './api';
+import { ApiError, fetchJson, errorMessage } from './api';
 import { plural } from './format';
 
 interface Book { id: string; title: string; authors: string[]; price: Money; available?: number }
 
-const FRESH = { cache: 'no-store' } as const;
-const read = (id: string) => ask<Book>(`/v1/books/${encodeURIComponent(id)}`, FRESH);
+const NO_CACHE = { cache: 'no-store' } as const;
+const read = (id: string) => fetchJson<Book>(`/v1/books/${encodeURIComponent(id)}`, NO_CACHE);
 const cell = (text: string) => `"${text.replaceAll('"', '""')}"`;
 const forSale = ({ available = 0 }: Book) => (available > 0 ? `${plural(available, 'copy', 'copies')} for sale` : 'sold out');
 
-// A table of one line: what is left empty stays as it is.
-async function change(book: Book, price: string, shelf: string): Promise<Book> {
-  const body = `id,price,currency,stock\n${[book.id, price, book.price.currency, shelf].map(cell).join(',')}\n`;
-  const { problems } = await ask<{ problems: { reason: string }[] }>('/admin/v1/catalogue/import?recount=true', { method: 'POST', body, headers: { 'Content-Type': 'text/csv' } }, 45_000);
-  if (problems.length > 0) throw new Refused(422, 'refused', problems[0].reason);
+// Updates the book by importing a one-row CSV file. An empty cell leaves that value unchanged.
+async function updateBook(book: Book, price: string, stock: string): Promise<Book> {
+  const body = `id,price,currency,stock\n${[book.id, price, book.price.currency, stock].map(cell).join(',')}\n`;
+  const { problems } = await fetchJson<{ problems: { reason: string }[] }>('/admin/v1/catalogue/import?recount=true', { method: 'POST', body, headers: { 'Content-Type': 'text/csv' } }, 45_000);
+  if (problems.length > 0) throw new ApiError(422, 'validation_failed', problems[0].reason);
   return read(book.id);
 }
 
-function Change({ book, changed }: { book: Book; changed: (news: string, book?: Book) => void }) {
-  const [wrong, setWrong] = useState('');
-  const [leaving, setLeaving] = useState(false);
+function BookForm({ book, onChanged }: { book: Book; onChanged: (message: string, book?: Book) => void }) {
+  const [failure, setFailure] = useState('');
+  const [confirming, setConfirming] = useState(false);
   const attempt = async (work: () => Promise<void>) => {
-    setWrong('');
-    try { await work(); } catch (error) { setWrong(said(error)); }
+    setFailure('');
+    try { await work(); } catch (error) { setFailure(errorMessage(error)); }
   };
   const save = (event: FormEvent<HTMLFormElement>) => {
     event.preventDefault();
-    const given = new FormData(event.currentTarget);
+    const form = new FormData(event.currentTarget);
     attempt(async () => {
-      const price = `${given.get('price')}`.trim();  // unless it was typed, somebody else's newer one stands
-      const now = await change(book, price === plain(book.price) ? '' : price, `${given.get('shelf')}`.trim());
-      changed(`${now.title}: ${money(now.price)}, ${forSale(now)}.`, now);
+      // An unedited price is not sent, so that it cannot overwrite a concurrent change.
+      const price = `${form.get('price')}`.trim();
+      const updated = await updateBook(book, price === plain(book.price) ? '' : price, `${form.get('shelf')}`.trim());
+      onChanged(`${updated.title}: ${money(updated.price)}, ${forSale(updated)}.`, updated);
     });
   };
   const remove = () => attempt(async () => {
-    await ask(`/admin/v1/books/${encodeURIComponent(book.id)}`, { method: 'DELETE' });
-    changed(`${book.title} is off sale.`);
+    await fetchJson(`/admin/v1/books/${encodeURIComponent(book.id)}`, { method: 'DELETE' });
+    onChanged(`${book.title} is off sale.`);
   });
   return (
     <form className="tools change" onSubmit={save}>
       <div className="field"><label htmlFor="price">Price in {book.price.currency}</label>
         <input id="price" name="price" defaultValue={plain(book.price)} inputMode="decimal" required autoComplete="off" /></div>
-      <div className="field"><label htmlFor="shelf">Copies on the shelf now</label>
-        <input id="shelf" name="shelf" inputMode="numeric" pattern="[0-9]*" title="A whole number, or nothing where nobody counted" maxLength={7} autoComplete="off" placeholder="not counted" /></div>
+      <div className="field"><label htmlFor="shelf">Current stock count</label>
+        <input id="shelf" name="shelf" inputMode="numeric" pattern="[0-9]*" title="A whole number. Leave empty to keep the stock unchanged" maxLength={7} autoComplete="off" placeholder="unchanged" /></div>
       <button className="button">Save</button>
-      {!leaving && <button type="button" className="button second" onClick={() => setLeaving(true)}>Take off sale</button>}
-      {leaving && <div className="notice">
-        <p>The shop will no longer show or sell {book.title}. Orders that have it are executed. An import brings it back.</p>
-        <p className="actions"><button type="button" className="button" onClick={remove}>Take it off sale</button> <button type="button" className="button second" onClick={() => setLeaving(false)}>Keep it</button></p>
+      {!confirming && <button type="button" className="button second" onClick={() => setConfirming(true)}>Take off sale</button>}
+      {confirming && <div className="notice">
+        <p>The shop will no longer show or sell {book.title}. Existing orders are still executed. Import it again to restore it.</p>
+        <p className="actions"><button type="button" className="button" onClick={remove}>Take it off sale</button> <button type="button" className="button second" onClick={() => setConfirming(false)}>Cancel</button></p>
       </div>}
-      {wrong && <p role="alert">{wrong}</p>}
+      {failure && <p role="alert">{failure}</p>}
     </form>
   );
 }
 
-// By words, ISBN or the shop's own id.
+// Searches by keywords or ISBN, then falls back to a lookup by book id.
 async function find(text: string): Promise<Book[]> {
-  const { items } = await ask<{ items: Book[] }>(`/v1/books?mode=keyword&limit=10&q=${encodeURIComponent(text)}`, FRESH);
+  const { items } = await fetchJson<{ items: Book[] }>(`/v1/books?mode=keyword&limit=10&q=${encodeURIComponent(text)}`, NO_CACHE);
   return items.length > 0 ? items : read(text).then((book) => [book], () => []);
 }
 
-export function OneBook() {
+export function BookEditor() {
   const [found, setFound] = useState<Book[] | null>(null);
-  const [chosen, setChosen] = useState('');
-  const [news, setNews] = useState('');
-  const look = async (event: FormEvent<HTMLFormElement>) => {
+  const [selected, setSelected] = useState('');
+  const [message, setMessage] = useState('');
+  const onSearch = async (event: FormEvent<HTMLFormElement>) => {
     event.preventDefault();
     const text = `${new FormData(event.currentTarget).get('book')}`.trim();
     try {
       const books = await find(text);
       setFound(books);
-      setChosen(books.length === 1 ? books[0].id : '');
-      setNews(books.length === 0 ? `No book for “${text}”.` : '');
+      setSelected(books.length === 1 ? books[0].id : '');
+      setMessage(books.length === 0 ? `No book matches “${text}”.` : '');
     } catch (error) {
-      setNews(said(error));
+      setMessage(errorMessage(error));
     }
   };
-  const changed = (text: string, now?: Book) => {
-    setFound((books) => books?.flatMap((one) => (one.id !== chosen ? [one] : now ? [now] : [])) ?? null);
-    setChosen('');
-    setNews(text);
+  const onChanged = (text: string, updated?: Book) => {
+    setFound((books) => books?.flatMap((other) => (other.id !== selected ? [other] : updated ? [updated] : [])) ?? null);
+    setSelected('');
+    setMessage(text);
   };
   return (
     <section className="one" aria-labelledby="one">
-      <h2 id="one">One book</h2>
-      <search><form className="tools" onSubmit={look}>
+      <h2 id="one">Edit a book</h2>
+      <search><form className="tools" onSubmit={onSearch}>
         <div className="field"><label htmlFor="book">Find a book</label>
           <input id="book" name="book" placeholder="title, author or ISBN" required maxLength={200} autoComplete="off" spellCheck={false} /></div>
         <button className="button second">Find</button>
       </form></search>
-      <p role="status">{news}</p>
+      <p role="status">{message}</p>
       {found && found.length > 0 && <ul className="found">{found.map((book) => (
         <li key={book.id}>
           <bdi>{book.title}</bdi>{book.authors.length > 0 && <>, <bdi>{book.authors.join(', ')}</bdi></>}: {money(book.price)}, {forSale(book)}{' '}
-          {book.id === chosen ? <Change book={book} changed={changed} /> : <button className="button text" aria-label={`Change ${book.title}`} onClick={() => { setChosen(book.id); setNews(''); }}>Change</button>}
+          {book.id === selected ? <BookForm book={book} onChanged={onChanged} /> : <button className="button text" aria-label={`Change ${book.title}`} onClick={() => { setSelected(book.id); setMessage(''); }}>Change</button>}
         </li>
       ))}</ul>}
     </section>

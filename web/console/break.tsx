@@ -1,144 +1,146 @@
-// What if this process dies now? Only on a platform that was started to be broken.
+// Fault injection page: injects process faults, generates demo load and shows the audit. Available
+// only on a platform started with `up --play`.
 import { useEffect, useRef, useState, type ReactNode } from 'react';
-import { Refused, ask } from './api';
+import { ApiError, fetchJson } from './api';
 import { FAULTS, expected, type Fault } from './faults';
-import { useHeard } from './feed';
+import { useFeed } from './feed';
 import { count, duration, plural, time } from './format';
-import { Story } from './overview';
-import { Choice, Sign } from './parts';
-import { Axis, Hatching, type Span } from './time_chart';
+import { RecentEvents } from './overview';
+import { RadioGroup, StatusIcon } from './parts';
+import { Axis, HatchPattern, type TimeRange } from './time_chart';
 import { Rows } from './rows';
 import type { Cluster } from './state';
 
-interface Process { name: string; runs: boolean; ended: number; possible: Fault[]; fault: Fault | null; left_ms: number }
-interface Audit { at: string; completed: number; under_way: number; lost: number; charged_wrongly: number; oversold: number; other: number; findings: string[] }
-export interface Play {
+interface Process { name: string; running: boolean; exits: number; possible: Fault[]; fault: Fault | null; remaining_ms: number }
+interface Audit { at: string; completed: number; in_flight: number; lost: number; charged_wrongly: number; oversold: number; other: number; findings: string[] }
+export interface FaultState {
   processes: Process[]; audit: Audit | null;
-  orders: { a_second: number; promised: number; refused: number; again: number; waiting: number };
+  orders: { per_second: number; accepted: number; rejected: number; retries: number; waiting: number };
 }
-type Action = { does: Fault | 'mend'; process: string } | { does: 'orders'; a_second: number };
+type Action = { action: Fault | 'heal'; process: string } | { action: 'orders'; per_second: number };
 
 const PATH = '/admin/v1/play';
 const SPAN_MS = 60_000;
-const LOOK_MS = 1000;
-const RATES = { 0: 'Nobody', 1: '1 a second', 5: '5 a second', 20: '20 a second' };
+const POLL_MS = 1000;
+const RATES = { 0: 'Off', 1: '1 per second', 5: '5 per second', 20: '20 per second' };
 
-export const askPlay = () => ask<Play>(PATH);
+export const fetchFaultState = () => fetchJson<FaultState>(PATH);
 
-const Figure = ({ name, bad, children }: { name: string; bad?: boolean; children: ReactNode }) => (
+const Stat = ({ name, bad, children }: { name: string; bad?: boolean; children: ReactNode }) => (
   <div className={bad ? 'bad' : ''}><dt>{name}</dt><dd>{children}</dd></div>
 );
 
-// All orders of this platform, and whether what must never happen has.
-function Audited({ audit, now }: { audit: Audit | null; now: number }) {
-  if (!audit) return <p className="audit soft">The audit is being taken.</p>;
-  const { at, completed, under_way, lost, charged_wrongly, oversold, other, findings } = audit;
+// Shows the latest audit of all orders and any invariant violations.
+function AuditPanel({ audit, now }: { audit: Audit | null; now: number }) {
+  if (!audit) return <p className="audit soft">Running the audit.</p>;
+  const { at, completed, in_flight, lost, charged_wrongly, oversold, other, findings } = audit;
   const clean = lost + charged_wrongly + oversold + other === 0;
   return (
     <section className="audit" aria-label="Audit">
-      <p className={clean ? '' : 'bad'}><Sign kind={clean ? 'well' : 'bad'} /><b>{clean ? 'Every invariant holds' : 'Something is wrong'}</b> <span className="soft">{duration(Math.max(1000, now - Date.parse(at)))} ago</span></p>
+      <p className={clean ? '' : 'bad'}><StatusIcon kind={clean ? 'ok' : 'bad'} /><b>{clean ? 'All invariants hold' : 'Invariant violated'}</b> <span className="soft">{duration(Math.max(1000, now - Date.parse(at)))} ago</span></p>
       <dl>
-        <Figure name="executed">{count(completed)}</Figure>
-        <Figure name="under way">{count(under_way)}</Figure>
-        <Figure name="lost" bad={lost > 0}>{count(lost)}</Figure>
-        <Figure name="charged wrongly" bad={charged_wrongly > 0}>{count(charged_wrongly)}</Figure>
-        <Figure name="oversold" bad={oversold > 0}>{count(oversold)}</Figure>
+        <Stat name="completed">{count(completed)}</Stat>
+        <Stat name="in flight">{count(in_flight)}</Stat>
+        <Stat name="lost" bad={lost > 0}>{count(lost)}</Stat>
+        <Stat name="wrongly charged" bad={charged_wrongly > 0}>{count(charged_wrongly)}</Stat>
+        <Stat name="oversold" bad={oversold > 0}>{count(oversold)}</Stat>
       </dl>
       {!clean && <ul>{findings.slice(0, 5).map((finding) => <li key={finding}>{finding}</li>)}</ul>}
     </section>
   );
 }
 
-interface ProcessesProps { play: Play; fault: Fault; cluster: Cluster; act: (action: Action) => void }
+interface ProcessesProps { faultState: FaultState; fault: Fault; cluster: Cluster; act: (action: Action) => void }
 
-// Rows stay where they are, so that nothing moves under a finger: only their words change.
-const Processes = ({ play: { processes }, fault, cluster, act }: ProcessesProps) => (
-  <ul className="processes">{processes.map(({ name, runs, possible, fault: has, left_ms }) => {
-    const off = has !== null || !runs || !possible.includes(fault);
+// Rows keep their position and only their text changes, so that a button never moves under the
+// pointer.
+const Processes = ({ faultState: { processes }, fault, cluster, act }: ProcessesProps) => (
+  <ul className="processes">{processes.map(({ name, running, possible, fault: active, remaining_ms }) => {
+    const unavailable = active !== null || !running || !possible.includes(fault);
     return (
       <li key={name}>
-        <button className={has || !runs ? 'button second broken' : 'button second'} aria-disabled={off} onClick={() => off || act({ does: fault, process: name })}>
-          {has ? `${name} is ${FAULTS[has].done}` : runs ? `${FAULTS[fault].name} ${name}` : `${name} is starting`}
+        <button className={active || !running ? 'button second broken' : 'button second'} aria-disabled={unavailable} onClick={() => unavailable || act({ action: fault, process: name })}>
+          {active ? `${name} is ${FAULTS[active].done}` : running ? `${FAULTS[fault].name} ${name}` : `${name} is starting`}
         </button>
-        {has ? <span>Whole again in {duration(Math.max(1000, left_ms))}. <button className="button text" onClick={() => act({ does: 'mend', process: name })}>Mend {name} now</button></span>
-          : <span>{possible.includes(fault) ? expected(fault, name, cluster) : 'Not possible: it is reached without a network.'}</span>}
+        {active ? <span>Recovers in {duration(Math.max(1000, remaining_ms))}. <button className="button text" onClick={() => act({ action: 'heal', process: name })}>Heal {name} now</button></span>
+          : <span>{possible.includes(fault) ? expected(fault, name, cluster) : 'Not available: it is not reached over the network.'}</span>}
       </li>
     );
   })}</ul>
 );
 
-const Shoppers = ({ orders: { a_second, promised, refused, again, waiting }, act }: { orders: Play['orders']; act: (action: Action) => void }) => (
-  <div className="shoppers">
-    <Choice name="Demo shoppers buy" shown options={RATES} chosen={`${a_second}`} choose={(rate) => act({ does: 'orders', a_second: Number(rate) })} />
-    <p aria-live="off">{promised + refused + waiting === 0 ? 'Let them buy, then break something.' : <>
-      {plural(promised, 'order')} promised to them, {count(waiting)} waiting for an answer. They tried again {count(again)} times{refused > 0 ? `, and ${count(refused)} gave up or were refused` : ''}.
+const DemoLoad = ({ orders: { per_second, accepted, rejected, retries, waiting }, act }: { orders: FaultState['orders']; act: (action: Action) => void }) => (
+  <div className="load">
+    <RadioGroup name="Demo orders" showLegend options={RATES} selected={`${per_second}`} select={(rate) => act({ action: 'orders', per_second: Number(rate) })} />
+    <p aria-live="off">{accepted + rejected + waiting === 0 ? 'Start the demo orders, then inject a fault.' : <>
+      {plural(accepted, 'order')} accepted, {count(waiting)} awaiting a response, {plural(retries, 'retry', 'retries')}{rejected > 0 ? `, ${count(rejected)} abandoned or rejected` : ''}.
     </>}</p>
   </div>
 );
 
-function Watch() {
-  const { state, now } = useHeard();
+function LiveStatus() {
+  const { state, now } = useFeed();
   const second = state.seconds.at(-1);
-  const span: Span = { from: now - SPAN_MS, to: now, heardAt: state.heard_at };
+  const range: TimeRange = { from: now - SPAN_MS, to: now, receivedAt: state.received_at };
   return (
-    <section className="watch" aria-label="Orders meanwhile">
+    <section className="watch" aria-label="Live status">
       {second && <>
-        <Rows span={span} state={state} second={second} />
-        <div className="row"><div className="strip"><Axis span={span} step={30_000} seconds /></div></div>
+        <Rows range={range} state={state} second={second} />
+        <div className="row"><div className="strip"><Axis range={range} step={30_000} seconds /></div></div>
       </>}
-      <Story state={state} />
-      <Hatching />
+      <RecentEvents state={state} />
+      <HatchPattern />
     </section>
   );
 }
 
-// Looked at each second; what was pressed shows at once.
-function usePlay() {
-  const [play, setPlay] = useState<Play | null>(null);
-  const [refused, setRefused] = useState('');  // it is not for breaking
+// Polls the fault injection state every second. The response to an action updates it immediately.
+function useFaultState() {
+  const [faultState, setFaultState] = useState<FaultState | null>(null);
+  const [disabled, setDisabled] = useState('');  // Non-empty if fault injection is disabled.
   const [error, setError] = useState('');
-  const acting = useRef(0);  // an older answer must not undo a newer one
-  const hear = (look: Promise<Play>) => {
-    const mine = ++acting.current;
-    return look.then((now) => {
-      if (mine === acting.current) setPlay(now);
+  const latestRequest = useRef(0);  // Sequence number; a stale response must not overwrite a newer one.
+  const track = (request: Promise<FaultState>) => {
+    const sequence = ++latestRequest.current;
+    return request.then((latest) => {
+      if (sequence === latestRequest.current) setFaultState(latest);
       setError('');
     }, (problem) => {
-      if (problem instanceof Refused && problem.code === 'not_for_breaking') setRefused(problem.message);
-      else setError(problem instanceof Refused ? problem.message : 'The orchestrator that serves this page does not answer. It is asked again each second.');
+      if (problem instanceof ApiError && problem.code === 'not_for_breaking') setDisabled(problem.message);
+      else setError(problem instanceof ApiError ? problem.message : 'The orchestrator that serves this page is not responding. Retrying every second.');
     });
   };
   useEffect(() => {
-    let timer = 0, over = false;
-    const look = () => hear(askPlay()).then(() => { if (!over) timer = window.setTimeout(look, LOOK_MS); });
-    look();
-    return () => { over = true; clearTimeout(timer); };
+    let timer = 0, stopped = false;
+    const poll = () => track(fetchFaultState()).then(() => { if (!stopped) timer = window.setTimeout(poll, POLL_MS); });
+    poll();
+    return () => { stopped = true; clearTimeout(timer); };
   }, []);
-  const act = (action: Action) => hear(ask<Play>(PATH, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(action) }));
-  return { play, refused, error, act };
+  const act = (action: Action) => track(fetchJson<FaultState>(PATH, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(action) }));
+  return { faultState, disabled, error, act };
 }
 
-export function Break() {
-  const { play, refused, error, act } = usePlay();
-  const { state: { cluster }, now } = useHeard();
+export function FaultInjectionPage() {
+  const { faultState, disabled, error, act } = useFaultState();
+  const { state: { cluster }, now } = useFeed();
   const [fault, setFault] = useState<Fault>('kill');
   return (
-    <main id="main" tabIndex={-1} aria-busy={!play && !refused}>
-      <h1>Break it yourself</h1>
-      {refused && <div className="notice wait">
-        <p>People buy here: this platform was not started to be broken.</p>
-        <p>Start another one beside it: <code>./bookstore up --play --state play --http 8090</code></p>
+    <main id="main" tabIndex={-1} aria-busy={!faultState && !disabled}>
+      <h1>Fault injection</h1>
+      {disabled && <div className="notice wait">
+        <p>Fault injection is disabled on this platform.</p>
+        <p>Start a separate one with it enabled: <code>./bookstore up --play --state play --http 8090</code></p>
       </div>}
-      {play && cluster && !refused && <div className="break">
-        <Audited audit={play.audit} now={now} />
+      {faultState && cluster && !disabled && <div className="break">
+        <AuditPanel audit={faultState.audit} now={now} />
         <section aria-label="Faults">
-          <Shoppers orders={play.orders} act={act} />
-          <Choice name="What happens" options={Object.fromEntries(Object.entries(FAULTS).map(([kind, { name }]) => [kind, name]))} chosen={fault} choose={(kind) => setFault(kind as Fault)} />
-          <p>{FAULTS[fault].means}</p>
-          <p role="status" className="refusal">{error && `${error} (${time(now)})`}</p>
-          <Processes play={play} fault={fault} cluster={cluster} act={act} />
+          <DemoLoad orders={faultState.orders} act={act} />
+          <RadioGroup name="Fault type" options={Object.fromEntries(Object.entries(FAULTS).map(([kind, { name }]) => [kind, name]))} selected={fault} select={(kind) => setFault(kind as Fault)} />
+          <p>{FAULTS[fault].description}</p>
+          <p role="status" className="action-error">{error && `${error} (${time(now)})`}</p>
+          <Processes faultState={faultState} fault={fault} cluster={cluster} act={act} />
         </section>
-        <Watch />
+        <LiveStatus />
       </div>}
     </main>
   );

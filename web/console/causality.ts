@@ -1,35 +1,36 @@
-// What happened before what, read from vector clocks alone. Pure: events in, places and relations out.
+// Computes the happened-before relation and the layout of a space-time diagram (Lamport, 1978) from
+// vector clocks. Has no side effects.
 //
-// An event's clock names, for each host, how many of its events this one knows of, itself included. No wall
-// time is used anywhere: two machines' clocks may disagree, vector clocks cannot.
+// For each host, an event's clock counts the events of that host in its causal past, the event
+// itself included. Wall-clock time is not used, because hosts' clocks can disagree.
 
-// As GET /v1/orders/{id}/timeline gives it.
+// An event as returned by GET /v1/orders/{id}/timeline.
 export interface Event { host: string; event: string; clock: Record<string, number> }
 export type Relation = 'same' | 'before' | 'after' | 'concurrent';
 
-export interface Placed extends Event {
+export interface PlacedEvent extends Event {
   column: number; row: number;
-  number: number;  // its host's own count
-  previous: Placed | null; next: Placed | null;  // on its host
-  from: Placed[]; to: Placed[];  // the events it was sent from and to
+  number: number;  // Sequence number on its host.
+  previous: PlacedEvent | null; next: PlacedEvent | null;  // Neighbours on the same host.
+  from: PlacedEvent[]; to: PlacedEvent[];  // Sources of incoming and targets of outgoing messages.
 }
-export interface Layout { hosts: string[]; rows: number; events: Placed[]; messages: { from: Placed; to: Placed }[] }
+export interface Layout { hosts: string[]; rows: number; events: PlacedEvent[]; messages: { from: PlacedEvent; to: PlacedEvent }[] }
 
-// How `a` stands to `b`: before it when b knows of a, after it when a knows of b.
+// Compares two events: 'before' means that `a` happened before `b`.
 export function relation(a: Event, b: Event): Relation {
-  if (a.host === b.host && own(a) === own(b)) return 'same';
-  if (own(a) <= (b.clock[a.host] ?? 0)) return 'before';
-  if (own(b) <= (a.clock[b.host] ?? 0)) return 'after';
+  if (a.host === b.host && ownCount(a) === ownCount(b)) return 'same';
+  if (ownCount(a) <= (b.clock[a.host] ?? 0)) return 'before';
+  if (ownCount(b) <= (a.clock[b.host] ?? 0)) return 'after';
   return 'concurrent';
 }
 
-// Places for a space-time diagram: a column for each host, a row for each step, events in causal order. A row
-// is the length of the longest chain of causes, so whatever could run side by side stands side by side, and
-// a message always runs downwards.
+// Assigns a column to each host and a row to each event, and returns the events in causal order.
+// Rows follow the longest causal chain, so concurrent events can share a row and every message
+// points downwards.
 export function layout(events: Event[]): Layout {
   const placed = events
-    .map((event): Placed => ({ ...event, number: own(event), column: 0, row: 0, previous: null, next: null, from: [], to: [] }))
-    .sort((a, b) => knownOf(a) - knownOf(b));  // who knows of another knows of more: a causal order
+    .map((event): PlacedEvent => ({ ...event, number: ownCount(event), column: 0, row: 0, previous: null, next: null, from: [], to: [] }))
+    .sort((a, b) => clockSum(a) - clockSum(b));  // The clock sum grows along every causal chain.
 
   const byName = new Map(placed.map((event) => [name(event.host, event.number), event]));
   for (const event of placed) {
@@ -39,8 +40,9 @@ export function layout(events: Event[]): Layout {
     for (const sender of event.from) sender.to.push(event);
     event.row = 1 + Math.max(-1, ...[event.previous, ...event.from].map((cause) => cause?.row ?? -1));
   }
-  for (const event of [...placed].reverse()) {  // a cause moves down to its first effect: short arrows
-    const effects = [event.next, ...event.to].filter((effect): effect is Placed => effect !== null);
+  // Shortens arrows: move each cause down to its first effect.
+  for (const event of [...placed].reverse()) {
+    const effects = [event.next, ...event.to].filter((effect): effect is PlacedEvent => effect !== null);
     if (effects.length > 0) event.row = Math.min(...effects.map((effect) => effect.row)) - 1;
   }
 
@@ -50,25 +52,26 @@ export function layout(events: Event[]): Layout {
   return { hosts, rows: 1 + Math.max(-1, ...placed.map((event) => event.row)), events: placed, messages };
 }
 
-const own = (event: Event) => event.clock[event.host];
+const ownCount = (event: Event) => event.clock[event.host];
 const name = (host: string, number: number) => `${host} ${number}`;
-const knownOf = (event: Event) => Object.values(event.clock).reduce((sum, count) => sum + count, 0);
+const clockSum = (event: Event) => Object.values(event.clock).reduce((sum, count) => sum + count, 0);
 
-// Whose news arrived with this event: the newest that it knows of and its host did not know before.
-function sendersOf(event: Placed, byName: Map<string, Placed>): Placed[] {
+// Returns the events whose messages `event` received: the latest ones that are in its clock but not
+// in that of its predecessor on the same host.
+function sendersOf(event: PlacedEvent, byName: Map<string, PlacedEvent>): PlacedEvent[] {
   const before = event.previous?.clock ?? {};
-  const news = Object.entries(event.clock)
+  const candidates = Object.entries(event.clock)
     .filter(([host, count]) => host !== event.host && count > (before[host] ?? 0))
     .map(([host, count]) => byName.get(name(host, count)))
-    .filter((sender): sender is Placed => sender !== undefined);
-  return news.filter((one) => !news.some((other) => relation(one, other) === 'before'));
+    .filter((sender): sender is PlacedEvent => sender !== undefined);
+  return candidates.filter((one) => !candidates.some((other) => relation(one, other) === 'before'));
 }
 
-// Neighbours talk to each other: moves columns as long as that makes the arrows shorter.
+// Orders the columns by local search to minimise the total arrow length.
 function orderHosts(hosts: string[], messages: Layout['messages']): string[] {
   const length = (order: string[]) => messages.reduce(
     (sum, { from, to }) => sum + Math.abs(order.indexOf(from.host) - order.indexOf(to.host)), 0);
-  let best = hosts;  // in the order in which they enter the story; who begins it stays first
+  let best = hosts;  // Starts in order of first appearance. The first host stays first.
   for (let shorter = true; shorter;) {
     const moved = best.slice(1).flatMap((host) => best.slice(1).map((_, i) => {
       const others = best.filter((other) => other !== host);

@@ -1,9 +1,10 @@
-// What a button will do, said before it is pressed. Pure: an order as GET /admin/v1/orders/{id} gives it in,
-// sentences out. They must say what the executor's own plan does (plan_retry and plan_abort in admin.cc).
+// Describes why an order needs an operator and what each action will do, given the order from GET
+// /admin/v1/orders/{id}. The texts must match the executor's plan_retry and plan_abort
+// (admin_commands.cc). Has no side effects.
 import { money, type Money } from '../shared/money';
 import { plural } from './format';
 
-export interface Listed {
+export interface ListedOrder {
   id: string; status: string; reason: string | null; version: number; updated_at: string; total: Money;
   customer_name: string; fraud_score: number | null; decide_until: string | null;
 }
@@ -15,85 +16,86 @@ export interface Order {
   operator: {
     customer: { name: string; email: string };
     billing_address: Address;
-    shipping_address: (Address & { name: string }) | null;  // where the bill does not go
+    // Null if the same as the billing address.
+    shipping_address: (Address & { name: string }) | null;
     fraud: { score: number | null; reasons: string[] };
     review: { decide_until: string | null } | null;
-    executor: { decision?: string; abort_refusal?: string | null; retry_refusal?: string | null; error?: string } | null;
+    executor: { decision?: string; abort_rejection?: string | null; retry_rejection?: string | null; error?: string } | null;
     actions: string[];
   };
 }
-export interface Choice {
+export interface OrderAction {
   action: 'approve' | 'decline' | 'retry' | 'abort'; name: string; needsReason?: boolean;
-  refused?: string;  // why it is not possible
-  money: string; books: string; customer: string; then: string;
+  unavailable?: string;  // Set if the action is unavailable: the reason.
+  money: string; stock: string; customer: string; afterwards: string;
 }
 
 const copies = (order: Order) => plural(order.lines.reduce((sum, line) => sum + line.quantity, 0), 'copy', 'copies');
 
-const TROUBLE: Record<string, [title: string, known: (amount: string, held: string) => string]> = {
-  'payment: capture_refused': ['The provider will not pay out', (amount, held) =>
-    `It had promised ${amount}, then refused for good. Nothing was charged, ${held} held.`],
-  'payment: capture_differs': ['The provider took another amount', (amount) =>
-    `Not ${amount}. Money has moved, so the order cannot be given up. Settle the difference with the provider first: its own ledger has the amount.`],
-  'payment: void_refused': ['The provider does not let go of the money', (amount, held) =>
-    `The order was given up, but ${amount} is still reserved on the customer’s card, and ${held} held.`],
+const ATTENTION_REASONS: Record<string, [title: string, attentionDetails: (amount: string, reserved: string) => string]> = {
+  'payment: capture_refused': ['The provider declined the capture', (amount, reserved) =>
+    `It authorised ${amount}, then permanently declined the capture. Nothing was charged; ${reserved} reserved.`],
+  'payment: capture_differs': ['The provider captured a different amount', (amount) =>
+    `Expected ${amount}. The card was charged, so the order cannot be aborted. Settle the difference with the provider first; its ledger shows the amount.`],
+  'payment: void_refused': ['The provider declined the void', (amount, reserved) =>
+    `The order was aborted, but ${amount} is still authorised on the customer’s card; ${reserved} reserved.`],
 };
 
-// Why an order stopped half-way.
-export const trouble = (reason?: string | null) => TROUBLE[reason ?? '']?.[0] ?? reason ?? 'It stopped without a reason';
-export const known = (order: Order) => TROUBLE[order.reason ?? '']?.[1](money(order.totals.grand), copies(order))
-  ?? 'The executor met a contradiction that it may not resolve alone.';
+// Title and details of the reason why an order needs attention.
+export const attentionTitle = (reason?: string | null) => ATTENTION_REASONS[reason ?? '']?.[0] ?? reason ?? 'No reason recorded';
+export const attentionDetails = (order: Order) => ATTENTION_REASONS[order.reason ?? '']?.[1](money(order.totals.grand), copies(order))
+  ?? 'The executor detected a protocol violation that it cannot resolve automatically.';
 
-const REASONS: Record<string, string> = {
-  card_country_differs: 'the card is from another country than the address',
-  ip_country_differs: 'the request came from another country than the address',
-  email_country_differs: 'the e-mail address belongs to another country',
-  card_declines: 'this card was refused several times in the last hour',
-  high_amount: 'a high amount',
+const FRAUD_REASONS: Record<string, string> = {
+  card_country_differs: 'card country differs from the address',
+  ip_country_differs: 'IP country differs from the address',
+  email_country_differs: 'e-mail country differs from the address',
+  card_declines: 'card declined several times in the last hour',
+  high_amount: 'high amount',
   many_of_one_title: 'many copies of one book',
 };
 
-// Why an order waits for a review.
-export const doubt = (score: number | null) =>
-  (score === null ? 'Not scored: fraud detection did not answer' : `Doubtful: fraud score ${Number(score.toFixed(2))}`);
-export const doubts = ({ operator: { fraud } }: Order) => fraud.reasons.map((code) => REASONS[code] ?? code.replaceAll('_', ' '));
+// Title and details of the reason why an order is in review.
+export const reviewTitle = (score: number | null) =>
+  (score === null ? 'Not scored: fraud detection did not respond' : `Flagged: fraud score ${Number(score.toFixed(2))}`);
+export const reviewReasons = ({ operator: { fraud } }: Order) => fraud.reasons.map((code) => FRAUD_REASONS[code] ?? code.replaceAll('_', ' '));
 
-// One for each button.
-export function consequences(order: Order): Choice[] {
+// Returns the two actions for the order's state, each with its effects.
+export function actionsFor(order: Order): OrderAction[] {
   const amount = money(order.totals.grand);
-  const held = copies(order);
-  return order.status === 'in_review' ? review(amount, held) : resolve(amount, held, order.operator);
+  const reserved = copies(order);
+  return order.status === 'in_review' ? review(amount, reserved) : attentionActions(amount, reserved, order.operator);
 }
 
-const review = (amount: string, held: string): Choice[] => [{
+const review = (amount: string, reserved: string): OrderAction[] => [{
   action: 'approve', name: `Approve and charge ${amount}`,
-  money: `${amount} is charged, once, when the order’s turn comes.`,
-  books: `${held} taken off the shelf. If sold out by then, the order fails and nothing is charged.`,
-  customer: 'sees the order go on.',
-  then: 'You can still give it up until it is executed.',
+  money: `${amount} is charged once, when the order is executed.`,
+  stock: `${reserved} deducted from stock. If sold out by then, the order fails and nothing is charged.`,
+  customer: 'Sees the order proceed.',
+  afterwards: 'You can still abort it until it is executed.',
 }, {
   action: 'decline', name: 'Decline', needsReason: true,
   money: 'Nothing is charged.',
-  books: 'stay for sale.',
-  customer: 'sees that the order was not accepted, not why.',
-  then: 'Final. The customer may order again.',
+  stock: 'Unchanged.',
+  customer: 'Sees that the order was not accepted, but not why.',
+  afterwards: 'Final. The customer may order again.',
 }];
 
-function resolve(amount: string, held: string, { executor, actions }: Order['operator']): Choice[] {
-  const undoing = executor?.decision === 'abort';
-  const refusal = (action: string, said?: string | null) =>
-    (actions.includes(action) ? undefined : said ?? 'the executor cannot be asked now. Look again in a moment');
+function attentionActions(amount: string, reserved: string, { executor, actions }: Order['operator']): OrderAction[] {
+  const aborting = executor?.decision === 'abort';
+  const unavailableReason = (action: string, rejection?: string | null) =>
+    (actions.includes(action) ? undefined : rejection ?? 'the executor is unavailable. Try again in a moment');
   return [{
-    action: 'retry', name: 'Ask the provider again', refused: refusal('retry', executor?.retry_refusal),
-    money: undoing ? `It is asked again to release ${amount}.` : `It is asked again for ${amount}, under the same key: the card is charged once at most.`,
-    books: undoing ? `${held} back on the shelf once it has.` : `${held} taken off the shelf once paid.`,
-    customer: undoing ? 'sees “not completed, not charged”.' : 'sees “completed” if it works.',
-    then: 'If it answers the same, the order is back here within seconds.',
+    action: 'retry', name: 'Retry with the provider', unavailable: unavailableReason('retry', executor?.retry_rejection),
+    money: aborting ? `The void of ${amount} is retried.` : `The capture of ${amount} is retried with the same idempotency key: the card is charged at most once.`,
+    stock: aborting ? `${reserved} returned to stock after the void.` : `${reserved} deducted from stock once paid.`,
+    customer: aborting ? 'Sees “not completed, not charged”.' : 'Sees “completed” if the retry succeeds.',
+    afterwards: 'If it fails again, the order returns here within seconds.',
   }, {
-    action: 'abort', name: 'Give the order up', needsReason: true, refused: refusal('abort', executor?.abort_refusal),
-    money: `The reserved ${amount} is released. Nothing is charged.`,
-    books: `${held} back on the shelf.`,
-    customer: 'sees “not completed, not charged”.',
-    then: 'Final.',
+    action: 'abort', name: 'Abort the order', needsReason: true, unavailable: unavailableReason('abort', executor?.abort_rejection),
+    money: `The authorisation of ${amount} is voided. Nothing is charged.`,
+    stock: `${reserved} returned to stock.`,
+    customer: 'Sees “not completed, not charged”.',
+    afterwards: 'Final.',
   }];
 }

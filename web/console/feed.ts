@@ -1,58 +1,62 @@
-// The stream of events as a state that pages can show, with the server's time.
+// Subscribes to GET /admin/v1/events and exposes the resulting state and the estimated server time
+// as a React store.
 import { useSyncExternalStore } from 'react';
-import { isSignedIn, Refused } from './api';
+import { isSignedIn, ApiError } from './api';
 import { reduce } from './reduce';
-import { nothing, type Message, type State } from './state';
+import { INITIAL_STATE, type Message, type State } from './state';
 
-export interface Heard { state: State; now: number }
+export interface Feed { state: State; now: number }
 
-const TOGETHER_MS = 50;  // the first messages are hundreds, and one picture is enough
+const BATCH_MS = 50;  // The stream starts with hundreds of messages; render them once.
 
-let heard: Heard = { state: nothing, now: Date.now() };
-let state = nothing;
-let ahead: number | null = null;  // of the server's clock before this machine's
+let feed: Feed = { state: INITIAL_STATE, now: Date.now() };
+let state = INITIAL_STATE;
+let clockOffsetMs: number | null = null;  // Server clock minus local clock, in milliseconds.
 let source: EventSource | null = null;
-let drawing = 0, ticking = 0;
+let renderTimer = 0, tickTimer = 0;
 const listeners = new Set<() => void>();
 
-function draw() {
-  drawing = 0;
-  heard = { state, now: Date.now() + (ahead ?? 0) };
+function publish() {
+  renderTimer = 0;
+  feed = { state, now: Date.now() + (clockOffsetMs ?? 0) };
   for (const listener of listeners) listener();
 }
 
-function hear(message: Message) {
+function onMessage(message: Message) {
   state = reduce(state, message);
-  ahead = Math.max(ahead ?? -Infinity, Date.parse(message.data.at) - Date.now());  // what is old comes late
-  drawing ||= window.setTimeout(draw, TOGETHER_MS);
+  // Delay only lowers the estimate.
+  clockOffsetMs = Math.max(clockOffsetMs ?? -Infinity, Date.parse(message.data.at) - Date.now());
+  renderTimer ||= window.setTimeout(publish, BATCH_MS);
 }
 
 function open() {
   source = new EventSource('/admin/v1/events');
   for (const type of ['cluster', 'second'] as const) {
-    source.addEventListener(type, ({ data }) => hear({ type, data: JSON.parse(data) }));
+    source.addEventListener(type, ({ data }) => onMessage({ type, data: JSON.parse(data) }));
   }
-  // A browser comes back by itself after a broken connection, and gives up after a refusal.
+  // EventSource reconnects after a network error but closes on an error response. Check the session
+  // then, so that a 401 leads to the sign-in page.
   source.addEventListener('error', () => {
-    if (source?.readyState === EventSource.CLOSED) isSignedIn().catch((error) => error instanceof Refused);
+    if (source?.readyState === EventSource.CLOSED) isSignedIn().catch((error) => error instanceof ApiError);
   });
 }
 
 function subscribe(listener: () => void) {
   listeners.add(listener);
   if (!source) open();
-  ticking ||= window.setInterval(() => {
+  tickTimer ||= window.setInterval(() => {
     if (source?.readyState === EventSource.CLOSED) open();
-    draw();
+    publish();
   }, 1000);
   return () => {
     listeners.delete(listener);
     if (listeners.size > 0) return;
     source?.close();
     source = null;
-    clearInterval(ticking);
-    ticking = 0;
+    clearInterval(tickTimer);
+    tickTimer = 0;
   };
 }
 
-export const useHeard = () => useSyncExternalStore(subscribe, () => heard);
+// Returns the current feed and re-renders the component at least once per second.
+export const useFeed = () => useSyncExternalStore(subscribe, () => feed);

@@ -1,14 +1,14 @@
-// Which order does somebody ask about, who names themselves or reads out its number?
+// Order search by customer name, e-mail address or order number. A single match opens directly.
 import { useState, type FormEvent } from 'react';
 import { money } from '../shared/money';
-import { Link, go } from '../shared/router';
-import { ask, said } from './api';
-import type { Listed } from './consequences';
+import { Link, navigate } from '../shared/router';
+import { fetchJson, errorMessage } from './api';
+import type { ListedOrder } from './consequences';
 import { date } from './format';
 
-interface Found { text: string; items: (Listed & { created_at: string })[]; more: boolean }
+interface Found { text: string; items: (ListedOrder & { created_at: string })[]; more: boolean }
 
-export function Find() {
+export function OrderSearch() {
   const [found, setFound] = useState<Found | null>(null);
   const [error, setError] = useState('');
   const find = async (event: FormEvent<HTMLFormElement>) => {
@@ -16,11 +16,11 @@ export function Find() {
     const text = new FormData(event.currentTarget).get('about')!.toString().trim();
     setError('');
     try {
-      const { items, next_cursor } = await ask<{ items: Found['items']; next_cursor: string | null }>(`/admin/v1/orders?limit=20&q=${encodeURIComponent(text)}`);
-      if (items.length === 1) return go(`/console/orders/${items[0].id}`);
+      const { items, next_cursor } = await fetchJson<{ items: Found['items']; next_cursor: string | null }>(`/admin/v1/orders?limit=20&q=${encodeURIComponent(text)}`);
+      if (items.length === 1) return navigate(`/console/orders/${items[0].id}`);
       setFound({ text, items, more: next_cursor !== null });
-    } catch (refused) {
-      setError(said(refused));
+    } catch (failure) {
+      setError(errorMessage(failure));
     }
   };
   return (
@@ -32,11 +32,11 @@ export function Find() {
       </form>
       <div role="status">
         {error && <p>{error}</p>}
-        {found?.items.length === 0 && <p>No order of “{found.text}”. Part of a name will do, or the last six characters of the number; an e-mail address must be whole.</p>}
+        {found?.items.length === 0 && <p>No order matches “{found.text}”. Enter part of a name, the last six characters of the number, or a full e-mail address.</p>}
         {found && found.items.length > 0 && <ul className="found">{found.items.map(({ id, status, total, customer_name, created_at }) => (
           <li key={id}><Link href={`/console/orders/${id}`}><bdi>{customer_name}</bdi>, {date(created_at)}, {money(total)}</Link> {status.replace('_', ' ')} <code>…{id.slice(-6)}</code></li>
         ))}</ul>}
-        {found?.more && <p>These are the newest. The whole name or the e-mail address finds fewer.</p>}
+        {found?.more && <p>Showing the newest matches. Use the full name or e-mail address to narrow the search.</p>}
       </div>
     </search>
   );

@@ -1,4 +1,4 @@
-// Numbers as people say them. A number never stands without its unit.
+// Formats counts, times and durations for the console.
 const counts = new Intl.NumberFormat('en', { maximumFractionDigits: 0 });
 const clock = new Intl.DateTimeFormat('en-GB', { hour: '2-digit', minute: '2-digit', second: '2-digit' });
 const day = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short', hour: '2-digit', minute: '2-digit' });
@@ -7,9 +7,9 @@ export const count = (n: number) => counts.format(n);
 export const plural = (n: number, one: string, many = `${one}s`) => `${count(n)} ${n === 1 ? one : many}`;
 export const time = (at: number | string) => clock.format(new Date(at));
 export const date = (at: number | string) => day.format(new Date(at));
-export const both = (names: string[]) => names.join(' and ');
+export const joinNames = (names: string[]) => names.join(' and ');
 
-// 7.6 ms, 480 ms, 0.58 s, 48 s, 14 min, 3 h, 2 days: two digits that matter, one unit.
+// Formats a duration with a single unit: 7.6 ms, 480 ms, 0.6 s, 48 s, 14 min, 3 h, 2 days.
 export function duration(ms: number): string {
   if (ms > 0 && ms < 0.1) return 'under 0.1 ms';
   if (ms < 10) return `${Number(ms.toFixed(1))} ms`;

@@ -1,39 +1,40 @@
-// Who led in the last hour, as the orchestrator that serves this page has heard it.
+// Table of the last hour's leader changes, as observed by the orchestrator that serves this page.
 import { useEffect, useState } from 'react';
-import { ask } from './api';
+import { fetchJson } from './api';
 import { count, duration, time } from './format';
-import { Say } from './parts';
+import { RichText } from './parts';
 import { nameOf } from './state';
 
-interface Leader { at: string; leader: number; term: number; after: number | null; vacant_ms: number }
+interface Leader { at: string; leader: number; term: number; previous_leader: number | null; leaderless_ms: number }
 
 const SHOWN = 12;
 const name = (id: number) => nameOf({ id, address: '' });
 
-// `leader`: who leads now. Asked again when that changes.
+// `leader` is the current leader. The list is reloaded when it changes.
 export function Leaders({ leader }: { leader?: string }) {
   const [changes, setChanges] = useState<Leader[] | null>(null);
   useEffect(() => {
-    ask<{ items: Leader[] }>('/admin/v1/leaders').then(({ items }) => setChanges(items.reverse()), () => {});  // the last answer stays
+    // On error, keep the previous list.
+    fetchJson<{ items: Leader[] }>('/admin/v1/leaders').then(({ items }) => setChanges(items.reverse()), () => {});
   }, [leader]);
   if (!changes) return null;
   return (
     <section aria-labelledby="leaders-title">
-      <h2 id="leaders-title">Who led in the last hour</h2>
-      {changes.length === 0 ? <p className="soft">The same, all the time.</p> : (
+      <h2 id="leaders-title">Leaders in the last hour</h2>
+      {changes.length === 0 ? <p className="soft">No leader changes.</p> : (
         <table className="leaders">
-          <thead className="unseen"><tr>{['Since', 'Leader', 'Term', 'Before'].map((head) => <th key={head} scope="col">{head}</th>)}</tr></thead>
-          <tbody>{changes.slice(0, SHOWN).map(({ at, leader: id, term, after, vacant_ms }) => (
+          <thead className="visually-hidden"><tr>{['Since', 'Leader', 'Term', 'Previous'].map((head) => <th key={head} scope="col">{head}</th>)}</tr></thead>
+          <tbody>{changes.slice(0, SHOWN).map(({ at, leader: id, term, previous_leader, leaderless_ms }) => (
             <tr key={term}>
               <td><time>{time(at)}</time></td>
-              <th scope="row"><Say>{name(id)}</Say></th>
+              <th scope="row"><RichText>{name(id)}</RichText></th>
               <td>term {count(term)}</td>
-              <td>{after === null ? 'led when this process began to ask' : <Say>{`after ${name(after)}; without a leader for at most ${duration(vacant_ms)}`}</Say>}</td>
+              <td>{previous_leader === null ? 'already leader when monitoring started' : <RichText>{`after ${name(previous_leader)}; no leader for at most ${duration(leaderless_ms)}`}</RichText>}</td>
             </tr>
           ))}</tbody>
         </table>
       )}
-      {changes.length > SHOWN && <p className="soft">And {count(changes.length - SHOWN)} changes before: <code>./bookstore cluster why</code></p>}
+      {changes.length > SHOWN && <p className="soft">And {count(changes.length - SHOWN)} earlier changes: <code>./bookstore cluster why</code></p>}
     </section>
   );
 }

@@ -1,76 +1,76 @@
-// What happened to this order, host by host?
+// Order detail page: summary, operator actions, and the timeline and log of each attempt.
 import { useEffect, useMemo, useState } from 'react';
 import { Link } from '../shared/router';
-import { ask, said } from './api';
-import { Bought } from './bought';
-import { layout, type Event, type Layout, type Placed } from './causality';
+import { fetchJson, errorMessage } from './api';
+import { OrderSummary } from './bought';
+import { layout, type Event, type Layout, type PlacedEvent } from './causality';
 import type { Order } from './consequences';
-import { Decide } from './decision';
-import { Diagram, standsTo } from './diagram';
+import { OrderActions } from './decision';
+import { Diagram, relationClass } from './diagram';
 import { count, plural, time } from './format';
-import { explains, serviceOf, twinOf, type LogLine } from './moments';
-import { Choice } from './parts';
+import { isRelated, serviceOf, counterpartOf, type LogLine } from './moments';
+import { RadioGroup } from './parts';
 
-interface Told { events: Event[]; missing: { host: string; events: number }[] }
-interface Timeline extends Told { order_id: string; checked_attempt: number; complete: boolean; cleaned_up: boolean }
-interface Abandoned extends Told { attempt: number }
-interface Attempt extends Told { number: number; placed: Layout; end: string; more: boolean }
-interface Chosen { attempt: Attempt; event: Placed }
+interface History { events: Event[]; missing: { host: string; events: number }[] }
+interface Timeline extends History { order_id: string; checked_attempt: number; complete: boolean; cleaned_up: boolean }
+interface Abandoned extends History { attempt: number }
+interface Attempt extends History { number: number; placed: Layout; outcome: string; pending: boolean }
+interface Selection { attempt: Attempt; event: PlacedEvent }
 
 const OUTCOMES = ['completed', 'failed', 'rejected', 'canceled', 'needs_attention', 'in_review'];
-const LINES = 5;
+const LOG_LINES_MAX = 5;
 
-function attemptOf(number: number, told: Told, more: boolean, fallback: string): Attempt {
-  const placed = layout(told.events);
-  const end = placed.events.findLast(({ event }) => OUTCOMES.includes(event))?.event.replace('_', ' ') ?? fallback;
-  return { ...told, number, placed, end, more };
+function attemptOf(number: number, history: History, pending: boolean, fallback: string): Attempt {
+  const placed = layout(history.events);
+  const outcome = placed.events.findLast(({ event }) => OUTCOMES.includes(event))?.event.replace('_', ' ') ?? fallback;
+  return { ...history, number, placed, outcome, pending };
 }
 
 const Line = ({ line }: { line: LogLine }) => <><time>{time(line.at)}</time> <code>{line.level} {line.event} {line.text}</code></>;
 
-// What its service logged about the order: the lines that say more about the chosen event first.
-function LogOf({ event, log }: { event: Placed; log: LogLine[] }) {
+// Shows the log lines of the event's service for this order, those related to the event first.
+function EventLog({ event, log }: { event: PlacedEvent; log: LogLine[] }) {
   const service = serviceOf(event.host, log.map((line) => line.service));
   const own = log.filter((line) => line.service === service);
-  const lines = [...own.filter((line) => explains(line, event)), ...own.filter((line) => !explains(line, event))].slice(0, LINES);
+  const lines = [...own.filter((line) => isRelated(line, event)), ...own.filter((line) => !isRelated(line, event))].slice(0, LOG_LINES_MAX);
   return (
     <div>
-      <h3>Log of {service} in the order’s time</h3>
-      {lines.length === 0 ? <p>Nothing to complain of.</p> : (
-        <ul className="log">{lines.map((line, i) => <li key={i} className={explains(line, event) ? '' : 'soft'}><Line line={line} /></li>)}</ul>
+      <h3>Log of {service} during this order</h3>
+      {lines.length === 0 ? <p>No log entries.</p> : (
+        <ul className="log">{lines.map((line, i) => <li key={i} className={isRelated(line, event) ? '' : 'soft'}><Line line={line} /></li>)}</ul>
       )}
     </div>
   );
 }
 
-function Moment({ chosen, other, log }: { chosen: Chosen | null; other?: Attempt; log: LogLine[] }) {
-  const standing = (kind: string) => count(chosen!.attempt.placed.events.filter((one) => standsTo(one, chosen!.event) === kind).length);
+function EventDetails({ selected, other, log }: { selected: Selection | null; other?: Attempt; log: LogLine[] }) {
+  const countOf = (kind: string) => count(selected!.attempt.placed.events.filter((one) => relationClass(one, selected!.event) === kind).length);
   return (
-    <section className="moment" aria-label="The chosen event" aria-live="polite">
-      {chosen ? <>
+    <section className="event-details" aria-label="Selected event" aria-live="polite">
+      {selected ? <>
         <div>
-          <h2>{chosen.event.host}: {chosen.event.event}</h2>
-          <p>{standing('past')} events before it, {standing('future')} after it, {standing('aside')} beside it.
-            {other && (twinOf(chosen.event, chosen.attempt.placed.events, other.placed.events) ? ' The other attempt has this step, too: ringed.' : ' Only this attempt has this step.')}</p>
+          <h2>{selected.event.host}: {selected.event.event}</h2>
+          <p>{countOf('past')} events before it, {countOf('future')} after it, {countOf('concurrent')} concurrent.
+            {other && (counterpartOf(selected.event, selected.attempt.placed.events, other.placed.events) ? ' The same step is circled in the other attempt.' : ' Only this attempt has this step.')}</p>
         </div>
-        <LogOf event={chosen.event} log={log} />
+        <EventLog event={selected.event} log={log} />
       </> : (
-        <p>Point at an event, or press an arrow key: ↑ ↓ along a host, ← → along a message. Full dots: what it knew. Rings: what came of it. Pale: neither knew of the other; nobody can say which was first.</p>
+        <p>Hover over an event, or press an arrow key: ↑ ↓ along a host, ← → along a message. Filled dots happened before it, rings after it. Dimmed events are concurrent with it and have no defined order.</p>
       )}
     </section>
   );
 }
 
-// All that the picture says, for who does not see it or rather reads. Events can be chosen here, too.
-const Table = ({ name, events, choose }: { name: string; events: Placed[]; choose: (event: Placed) => void }) => (
+// Accessible alternative to the diagram. Events can also be selected here.
+const Table = ({ name, events, select }: { name: string; events: PlacedEvent[]; select: (event: PlacedEvent) => void }) => (
   <details className="tables">
     <summary>{name} as a table</summary>
     <div className="scroll" tabIndex={0} role="region" aria-label={`${name} as a table`}>
       <table>
-        <thead><tr>{['Event', 'Host', 'Hears from', 'Knows of, by host'].map((head) => <th key={head} scope="col">{head}</th>)}</tr></thead>
+        <thead><tr>{['Event', 'Host', 'Received from', 'Vector clock'].map((head) => <th key={head} scope="col">{head}</th>)}</tr></thead>
         <tbody>{events.map((event) => (
           <tr key={`${event.host} ${event.number}`}>
-            <th scope="row"><button className="plain" onClick={() => choose(event)}>{event.event}</button></th>
+            <th scope="row"><button className="plain" onClick={() => select(event)}>{event.event}</button></th>
             <td>{event.host}</td>
             <td>{event.from.map((from) => `${from.host}: ${from.event}`).join(', ')}</td>
             <td className="soft">{Object.entries(event.clock).map(([host, n]) => `${host} ${n}`).join(', ')}</td>
@@ -81,42 +81,42 @@ const Table = ({ name, events, choose }: { name: string; events: Placed[]; choos
   </details>
 );
 
-const WholeLog = ({ log }: { log: LogLine[] }) => (
+const FullLog = ({ log }: { log: LogLine[] }) => (
   <details className="tables">
-    <summary>{log.length === 0 ? 'No service logged anything about it' : `All ${plural(log.length, 'line')} that services logged`}</summary>
+    <summary>{log.length === 0 ? 'No log entries for this order' : `Full log (${plural(log.length, 'line')})`}</summary>
     <ol className="log">{log.map((line, i) => <li key={i}>{line.service} <Line line={line} /></li>)}</ol>
   </details>
 );
 
-// One attempt, or two side by side: then the step that both have is ringed in the other.
-function Shown({ attempts, log }: { attempts: Attempt[]; log: LogLine[] }) {
-  const [chosen, setChosen] = useState<Chosen | null>(null);
-  const other = chosen ? attempts.find((attempt) => attempt !== chosen.attempt) : undefined;
-  const twin = chosen && other ? twinOf(chosen.event, chosen.attempt.placed.events, other.placed.events) : null;
-  const choose = (attempt: Attempt) => (event: Placed | null) => setChosen(event && { attempt, event });
+// Shows one attempt, or two side by side with the selected step circled in the other one.
+function AttemptDiagrams({ attempts, log }: { attempts: Attempt[]; log: LogLine[] }) {
+  const [selected, setSelected] = useState<Selection | null>(null);
+  const other = selected ? attempts.find((attempt) => attempt !== selected.attempt) : undefined;
+  const counterpart = selected && other ? counterpartOf(selected.event, selected.attempt.placed.events, other.placed.events) : null;
+  const select = (attempt: Attempt) => (event: PlacedEvent | null) => setSelected(event && { attempt, event });
   return <>
     <div className="diagrams">{attempts.map((attempt) => (
       <section key={attempt.number} aria-label={`Attempt ${attempt.number}`}>
-        <h2>Attempt {attempt.number}: {attempt.end}. <span className="soft">
+        <h2>Attempt {attempt.number}: {attempt.outcome}. <span className="soft">
           {attempt.missing.map(({ host, events }) => `${plural(events, 'event')} of ${host} ${events === 1 ? 'is' : 'are'} missing. `)}
-          {attempt.more && 'The checkers still have theirs; look again in a minute.'}
+          {attempt.pending && 'Checker events have not been collected yet; reload in a minute.'}
         </span></h2>
-        <Diagram name={`Events of attempt ${attempt.number}`} id={`attempt-${attempt.number}`} layout={attempt.placed} twin={attempt === other ? twin : null}
-          chosen={chosen?.attempt === attempt ? chosen.event : null} choose={choose(attempt)} />
-        <Table name={`Attempt ${attempt.number}`} events={attempt.placed.events} choose={choose(attempt)} />
+        <Diagram name={`Events of attempt ${attempt.number}`} id={`attempt-${attempt.number}`} layout={attempt.placed} counterpart={attempt === other ? counterpart : null}
+          selected={selected?.attempt === attempt ? selected.event : null} select={select(attempt)} />
+        <Table name={`Attempt ${attempt.number}`} events={attempt.placed.events} select={select(attempt)} />
       </section>
     ))}</div>
-    <WholeLog log={log} />
-    <Moment chosen={chosen} other={other} log={log} />
+    <FullLog log={log} />
+    <EventDetails selected={selected} other={other} log={log} />
   </>;
 }
 
 function Attempts({ attempts, log }: { attempts: Attempt[]; log: LogLine[] }) {
   const [shown, setShown] = useState(`${attempts.at(-1)!.number}`);
-  const options = Object.fromEntries([...attempts.map(({ number, end }) => [`${number}`, `Attempt ${number}, ${end}`]), ['both', 'The last two side by side']]);
+  const options = Object.fromEntries([...attempts.map(({ number, outcome }) => [`${number}`, `Attempt ${number}, ${outcome}`]), ['both', 'Compare the last two']]);
   return <>
-    {attempts.length > 1 && <Choice name="What to show" options={options} chosen={shown} choose={setShown} />}
-    <Shown key={shown} attempts={shown === 'both' ? attempts.slice(-2) : attempts.filter(({ number }) => `${number}` === shown)} log={log} />
+    {attempts.length > 1 && <RadioGroup name="Attempts to show" options={options} selected={shown} select={setShown} />}
+    <AttemptDiagrams key={shown} attempts={shown === 'both' ? attempts.slice(-2) : attempts.filter(({ number }) => `${number}` === shown)} log={log} />
   </>;
 }
 
@@ -128,27 +128,29 @@ export function OrderPage({ id }: { id: string }) {
   const [error, setError] = useState('');
   useEffect(() => {
     const path = encodeURIComponent(id);
-    ask<Order>(`/admin/v1/orders/${path}`).then(setOrder, () => {});  // who does not know it says so below
-    const items = <T,>(what: string) => ask<{ items: T[] }>(`/admin/v1/orders/${path}/${what}`).then((answer) => answer.items, () => []);  // the diagram says most
-    Promise.all([ask<Timeline>(`/v1/orders/${path}/timeline`), items<Abandoned>('attempts'), items<LogLine>('log')]).then(([told, others, lines]) => {
+    // The timeline request below reports the error.
+    fetchJson<Order>(`/admin/v1/orders/${path}`).then(setOrder, () => {});
+    // Optional: the diagram is useful without them.
+    const items = <T,>(resource: string) => fetchJson<{ items: T[] }>(`/admin/v1/orders/${path}/${resource}`).then((response) => response.items, () => []);
+    Promise.all([fetchJson<Timeline>(`/v1/orders/${path}/timeline`), items<Abandoned>('attempts'), items<LogLine>('log')]).then(([history, others, lines]) => {
       setAbandoned(others);
       setLog(lines);
-      setTimeline(told);
-    }, (refused) => setError(said(refused)));
+      setTimeline(history);
+    }, (failure) => setError(errorMessage(failure)));
   }, []);
   const attempts = useMemo(() => timeline && [
-    ...abandoned.map((one) => attemptOf(one.attempt, one, false, 'given up')),
-    attemptOf(timeline.checked_attempt, timeline, !timeline.cleaned_up, 'under way'),
+    ...abandoned.map((one) => attemptOf(one.attempt, one, false, 'abandoned')),
+    attemptOf(timeline.checked_attempt, timeline, !timeline.cleaned_up, 'in progress'),
   ], [timeline]);
   return (
     <main id="main" className="order" tabIndex={-1} aria-busy={!timeline && !error}>
-      <h1>An order, and what happened to it</h1>
-      {error && <p role="alert">{error} <Link href="/console/orders">Back to the orders</Link></p>}
+      <h1>Order details and timeline</h1>
+      {error && <p role="alert">{error} <Link href="/console/orders">Back to orders</Link></p>}
       {timeline && <p>
-        <code>{timeline.order_id}</code> · <a href={`/v1/orders/${timeline.order_id}/timeline?format=shiviz`}>the same for ShiViz</a> · in words: <code>./bookstore logs --why {timeline.order_id}</code>
+        <code>{timeline.order_id}</code> · <a href={`/v1/orders/${timeline.order_id}/timeline?format=shiviz`}>export for ShiViz</a> · as text: <code>./bookstore logs --why {timeline.order_id}</code>
       </p>}
-      {order && <Bought order={order} />}
-      {order && <Decide order={order} setOrder={setOrder} by="operator" />}
+      {order && <OrderSummary order={order} />}
+      {order && <OrderActions order={order} setOrder={setOrder} by="operator" />}
       {attempts && <Attempts attempts={attempts} log={log} />}
     </main>
   );

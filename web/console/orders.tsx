@@ -1,69 +1,69 @@
-// Which orders need a person, and what will each button do?
+// Orders page: lists the orders that need attention or review, with their actions.
 import { useEffect, useState } from 'react';
 import { money } from '../shared/money';
 import { Link } from '../shared/router';
-import { ask, said } from './api';
-import { doubt, doubts, known, trouble, type Listed, type Order } from './consequences';
-import { Decide } from './decision';
-import { Find } from './find';
+import { fetchJson, errorMessage } from './api';
+import { reviewTitle, reviewReasons, attentionDetails, attentionTitle, type ListedOrder, type Order } from './consequences';
+import { OrderActions } from './decision';
+import { OrderSearch } from './find';
 import { date, duration } from './format';
 
-function Facts({ order }: { order: Order }) {
+function OrderDetails({ order }: { order: Order }) {
   const { customer, billing_address, review } = order.operator;
-  const why = doubts(order);
+  const reasons = reviewReasons(order);
   return (
     <div>
-      {order.status === 'needs_attention' && <p>{known(order)}</p>}
-      {order.status === 'in_review' && why.length > 0 && <p>Because of {why.join('; ')}.</p>}
+      {order.status === 'needs_attention' && <p>{attentionDetails(order)}</p>}
+      {order.status === 'in_review' && reasons.length > 0 && <p>Reasons: {reasons.join('; ')}.</p>}
       <ul>{order.lines.map(({ quantity, title }, i) => <li key={i}>{quantity} × <bdi>{title}</bdi></li>)}</ul>
       <p><bdi>{customer.name}</bdi>, <bdi>{billing_address.city}</bdi>, {billing_address.country}</p>
-      {order.status === 'in_review' && review?.decide_until && <p>Declined by itself on {date(review.decide_until)} if nobody decides.</p>}
-      <Link href={`/console/orders/${order.id}`}>What happened, host by host</Link>
+      {order.status === 'in_review' && review?.decide_until && <p>Declined automatically on {date(review.decide_until)} unless reviewed.</p>}
+      <Link href={`/console/orders/${order.id}`}>View timeline</Link>
     </div>
   );
 }
 
-// Fetched when it is opened. Who has decided sees what became of it, in the same place.
-function Case({ listed, by, open: first }: { listed: Listed; by: string; open: boolean }) {
+// One expandable order. Its details are fetched when it is first opened.
+function OrderItem({ listed, by, open: first }: { listed: ListedOrder; by: string; open: boolean }) {
   const [open, setOpen] = useState(first);
   const [order, setOrder] = useState<Order | null>(null);
   const [status, setStatus] = useState('');
   const path = `/admin/v1/orders/${listed.id}`;
   useEffect(() => {
-    if (open && !order) ask<Order>(path).then(setOrder, (error) => setStatus(said(error)));
+    if (open && !order) fetchJson<Order>(path).then(setOrder, (error) => setStatus(errorMessage(error)));
   }, [open]);
   return (
     <details className="case" open={open} onToggle={(event) => setOpen(event.currentTarget.open)}>
       <summary>
-        <b>{listed.status === 'in_review' ? doubt(listed.fraud_score) : trouble(listed.reason)}</b>
+        <b>{listed.status === 'in_review' ? reviewTitle(listed.fraud_score) : attentionTitle(listed.reason)}</b>
         <span className="number">{money(listed.total)}</span>
         <span className="number">for {duration(Math.max(0, Date.now() - Date.parse(listed.updated_at)))}</span>
         <code>…{listed.id.slice(-6)}</code>
       </summary>
       <div className="body">
-        {order && <Facts order={order} />}
-        <div>{order && <Decide order={order} setOrder={setOrder} by={by} />}<p role="status">{status}</p></div>
+        {order && <OrderDetails order={order} />}
+        <div>{order && <OrderActions order={order} setOrder={setOrder} by={by} />}<p role="status">{status}</p></div>
       </div>
     </details>
   );
 }
 
-interface Page { items: Listed[]; next_cursor: string | null }
+interface Page { items: ListedOrder[]; next_cursor: string | null }
 
-// Read once: nothing moves under somebody who decides.
-function Cases({ state, by, openFirst = false }: { state: string; by: string; openFirst?: boolean }) {
+// The list is not refreshed, so that rows do not move while the operator acts on one.
+function OrderList({ state, by, openFirst = false }: { state: string; by: string; openFirst?: boolean }) {
   const [page, setPage] = useState<Page | null>(null);
   const [error, setError] = useState('');
-  const more = (cursor = '') => ask<Page>(`/admin/v1/orders?state=${state}&limit=50${cursor && `&cursor=${cursor}`}`).then(
+  const loadPage = (cursor = '') => fetchJson<Page>(`/admin/v1/orders?state=${state}&limit=50${cursor && `&cursor=${cursor}`}`).then(
     (next) => { setPage((before) => ({ ...next, items: [...before?.items ?? [], ...next.items] })); setError(''); },
-    (refused) => setError(said(refused)));
-  useEffect(() => { more(); }, []);
+    (failure) => setError(errorMessage(failure)));
+  useEffect(() => { loadPage(); }, []);
   return (
     <div className="cases" aria-busy={!page && !error}>
-      {page?.items.map((listed, i) => <Case key={listed.id} listed={listed} by={by} open={openFirst && i === 0} />)}
+      {page?.items.map((listed, i) => <OrderItem key={listed.id} listed={listed} by={by} open={openFirst && i === 0} />)}
       {page?.items.length === 0 && <p className="soft">None.</p>}
-      {page?.next_cursor && <button className="button text" onClick={() => more(page.next_cursor!)}>Show more</button>}
-      {error && <p role="alert">{error} <button className="button text" onClick={() => more()}>Ask again</button></p>}
+      {page?.next_cursor && <button className="button text" onClick={() => loadPage(page.next_cursor!)}>Show more</button>}
+      {error && <p role="alert">{error} <button className="button text" onClick={() => loadPage()}>Retry</button></p>}
     </div>
   );
 }
@@ -73,19 +73,19 @@ export function Orders() {
   return (
     <main id="main" tabIndex={-1}>
       <div className="tools">
-        <h1>Orders that need a person</h1>
-        <Find />
-        <div className="field"><label htmlFor="by">You sign decisions as</label><input id="by" value={by} onChange={(event) => setBy(event.target.value)} maxLength={100} autoComplete="username" /></div>
+        <h1>Orders that need action</h1>
+        <OrderSearch />
+        <div className="field"><label htmlFor="by">Operator name</label><input id="by" value={by} onChange={(event) => setBy(event.target.value)} maxLength={100} autoComplete="username" /></div>
       </div>
       <section aria-labelledby="stuck-title">
-        <h2 id="stuck-title">Stopped half-way</h2>
-        <p>Money and books must agree, and here they do not. Nothing more happens to these orders until somebody decides.</p>
-        <Cases state="needs_attention" by={by} openFirst />
+        <h2 id="stuck-title">Needs attention</h2>
+        <p>Payment and stock are inconsistent for these orders. They stay blocked until an operator resolves them.</p>
+        <OrderList state="needs_attention" by={by} openFirst />
       </section>
       <section aria-labelledby="reviews">
-        <h2 id="reviews">To review</h2>
-        <p>Not charged yet. What nobody decides within seven days is declined.</p>
-        <Cases state="in_review" by={by} />
+        <h2 id="reviews">In review</h2>
+        <p>Not charged yet. Orders that are not reviewed within seven days are declined.</p>
+        <OrderList state="in_review" by={by} />
       </section>
     </main>
   );

@@ -1,31 +1,31 @@
-// Are orders safe? Must I get up? What happened?
+// Overview page: health summary, charts of the last five minutes, recent events and leader history.
 import { useRef, useState, type PointerEvent } from 'react';
 import { Link } from '../shared/router';
-import { useHeard, type Heard } from './feed';
+import { useFeed, type Feed } from './feed';
 import { duration, plural, time } from './format';
-import { judge } from './health_summary';
+import { summarizeHealth } from './health_summary';
 import { Leaders } from './leaders';
-import { tell } from './updates';
-import { Say, Sign } from './parts';
-import { Axis, Hatching, type Span } from './time_chart';
+import { describeUpdate } from './updates';
+import { RichText, StatusIcon } from './parts';
+import { Axis, HatchPattern, type TimeRange } from './time_chart';
 import { Rows } from './rows';
-import { KEPT_MS, type News, type State } from './state';
+import { HISTORY_MS, type Update, type State } from './state';
 
-const SPAN_S = KEPT_MS / 1000;
+const SPAN_S = HISTORY_MS / 1000;
 
-function Verdict({ state, now }: Heard) {
-  const { level, headline, trouble, because, todo } = judge(state, now);
+function HealthBanner({ state, now }: Feed) {
+  const { level, headline, issue, detail, advice } = summarizeHealth(state, now);
   const { needs_attention: stuck, in_review: reviews } = state.seconds.at(-1)?.waiting ?? {};
   return (
-    <section className={`verdict ${level}`} aria-label="How things stand">
-      <h1><Sign kind={level} /><span>{headline}{trouble && <>. <i><Say>{trouble}</Say></i></>}</span></h1>
-      <p className="because"><Say>{because}</Say></p>
-      <div className="todo">
-        <h2>For you to do</h2>
-        <p><Say>{todo}</Say></p>
+    <section className={`health ${level}`} aria-label="Health summary">
+      <h1><StatusIcon kind={level} /><span>{headline}{issue && <>. <i><RichText>{issue}</RichText></i></>}</span></h1>
+      <p className="detail"><RichText>{detail}</RichText></p>
+      <div className="advice">
+        <h2>Action required</h2>
+        <p><RichText>{advice}</RichText></p>
         {level !== 'unknown' && <ul>
-          {state.cluster?.remarks?.map((remark) => <li key={remark}>{remark}</li>)}
-          {stuck && stuck.orders > 0 && <li><Link href="/console/orders">{plural(stuck.orders, 'order')} stopped half-way</Link>{stuck.oldest_at && `, the oldest at ${time(stuck.oldest_at)}`}</li>}
+          {state.cluster?.warnings?.map((warning) => <li key={warning}>{warning}</li>)}
+          {stuck && stuck.orders > 0 && <li><Link href="/console/orders">{plural(stuck.orders, 'order')} needing attention</Link>{stuck.oldest_at && `, oldest from ${time(stuck.oldest_at)}`}</li>}
           {reviews && reviews.orders > 0 && <li><Link href="/console/orders">{plural(reviews.orders, 'order')} to review</Link></li>}
         </ul>}
       </div>
@@ -33,56 +33,57 @@ function Verdict({ state, now }: Heard) {
   );
 }
 
-// Who looks back holds the picture: nothing moves under a pointer or a reader. The verdict stays live.
-function Picture(live: Heard) {
-  const [back, setBack] = useState(0);  // seconds; 0 is now
-  const [held, setHeld] = useState<Heard | null>(null);
+// The charts freeze while a past time is selected, so that they do not scroll under the pointer.
+// The health summary stays live.
+function Charts(live: Feed) {
+  const [secondsAgo, setSecondsAgo] = useState(0);  // Seconds before now.
+  const [frozen, setFrozen] = useState<Feed | null>(null);
   const slider = useRef<HTMLInputElement>(null);
-  const look = (seconds: number) => {
-    setBack(seconds);
-    setHeld(seconds > 0 ? held ?? live : null);
+  const seek = (seconds: number) => {
+    setSecondsAgo(seconds);
+    setFrozen(seconds > 0 ? frozen ?? live : null);
   };
-  const follow = ({ clientX, pointerType }: PointerEvent) => {
-    if (pointerType !== 'mouse') return;  // a finger scrolls
+  const onPointerMove = ({ clientX, pointerType }: PointerEvent) => {
+    if (pointerType !== 'mouse') return;  // Touch input scrolls the page instead.
     const { left, width } = slider.current!.getBoundingClientRect();
     const seconds = Math.round((SPAN_S - 1) * (1 - (clientX - left) / width));
-    look(clientX < left || seconds < 2 ? 0 : Math.min(SPAN_S - 1, seconds));
+    seek(clientX < left || seconds < 2 ? 0 : Math.min(SPAN_S - 1, seconds));
   };
 
-  const { state, now } = held ?? live;
-  const at = now - 1000 * back;
-  const second = state.seconds.findLast((one) => one.at <= at) ?? state.seconds[0];
-  const changes = state.news.filter(({ event }) => event === 'leading').map((one) => ({ at: one.at, kind: 'change' }));
-  const marks = back > 0 ? [...changes, { at: second.at, kind: 'looked' }] : changes;
-  const span: Span = { from: now - KEPT_MS, to: now, heardAt: state.heard_at, marks };
-  const old = back > 0 || live.now - second.at > 3000;
-  const text = old ? `${time(second.at)}, ${duration(live.now - second.at)} ago` : `${time(now)}, now`;
+  const { state, now } = frozen ?? live;
+  const at = now - 1000 * secondsAgo;
+  const second = state.seconds.findLast((item) => item.at <= at) ?? state.seconds[0];
+  const changes = state.updates.filter(({ event }) => event === 'leader_changed').map((item) => ({ at: item.at, kind: 'change' }));
+  const marks = secondsAgo > 0 ? [...changes, { at: second.at, kind: 'cursor' }] : changes;
+  const range: TimeRange = { from: now - HISTORY_MS, to: now, receivedAt: state.received_at, marks };
+  const stale = secondsAgo > 0 || live.now - second.at > 3000;
+  const text = stale ? `${time(second.at)}, ${duration(live.now - second.at)} ago` : `${time(now)}, now`;
   return (
-    <section className={old ? 'picture old' : 'picture'} aria-label="The last five minutes" onPointerMove={follow} onPointerLeave={() => look(0)}>
-      <Rows span={span} state={state} second={second} />
-      <div className="row look">
-        <label className="who" htmlFor="look">Look back</label>
+    <section className={stale ? 'charts stale' : 'charts'} aria-label="The last five minutes" onPointerMove={onPointerMove} onPointerLeave={() => seek(0)}>
+      <Rows range={range} state={state} second={second} />
+      <div className="row scrubber">
+        <label className="row-label" htmlFor="scrubber">Time shown</label>
         <div className="strip">
-          <Axis span={span} />
-          <input id="look" ref={slider} type="range" min={1 - SPAN_S} max={0} value={-back} aria-valuetext={text} onChange={(event) => look(-Number(event.target.value))} />
+          <Axis range={range} />
+          <input id="scrubber" ref={slider} type="range" min={1 - SPAN_S} max={0} value={-secondsAgo} aria-valuetext={text} onChange={(event) => seek(-Number(event.target.value))} />
         </div>
-        <output className="facts" htmlFor="look">{text}</output>
+        <output className="facts" htmlFor="scrubber">{text}</output>
       </div>
     </section>
   );
 }
 
-// Turned away while nobody led, by the seconds that this touches.
-const refusedDuring = ({ seconds }: State, one: News) => (one.event !== 'leading' ? 0
-  : seconds.filter(({ at }) => at > one.at - one.vacant_ms && at <= one.at + 1000).reduce((sum, { refused }) => sum + refused, 0));
+// Counts the checkouts rejected in the samples that overlap a leaderless period.
+const rejectedDuring = ({ seconds }: State, item: Update) => (item.event !== 'leader_changed' ? 0
+  : seconds.filter(({ at }) => at > item.at - item.leaderless_ms && at <= item.at + 1000).reduce((sum, { refused }) => sum + refused, 0));
 
-export const Story = ({ state }: { state: State }) => (
-  <section aria-labelledby="story-title">
-    <h2 id="story-title">What happened</h2>
-    {state.news.length === 0 ? <p className="soft">Nothing, as long as this console was open in the last five minutes.</p> : (
-      <ol className="story">
-        {state.news.slice(-8).reverse().map((one) => (
-          <li key={`${one.at} ${one.event} ${'name' in one ? one.name : ''}`}><time>{time(one.at)}</time><div><Say>{tell(one, refusedDuring(state, one))}</Say></div></li>
+export const RecentEvents = ({ state }: { state: State }) => (
+  <section aria-labelledby="events-title">
+    <h2 id="events-title">Recent events</h2>
+    {state.updates.length === 0 ? <p className="soft">None in the last five minutes while this console was open.</p> : (
+      <ol className="recent-events">
+        {state.updates.slice(-8).reverse().map((item) => (
+          <li key={`${item.at} ${item.event} ${'name' in item ? item.name : ''}`}><time>{time(item.at)}</time><div><RichText>{describeUpdate(item, rejectedDuring(state, item))}</RichText></div></li>
         ))}
       </ol>
     )}
@@ -90,16 +91,16 @@ export const Story = ({ state }: { state: State }) => (
 );
 
 export function Overview() {
-  const heard = useHeard();
+  const feed = useFeed();
   return <>
-    <Verdict {...heard} />
+    <HealthBanner {...feed} />
     <main id="main" tabIndex={-1}>
-      {heard.state.seconds.length > 0 && <Picture {...heard} />}
+      {feed.state.seconds.length > 0 && <Charts {...feed} />}
       <div className="columns">
-        <Story state={heard.state} />
-        <Leaders leader={heard.state.led?.name} />
+        <RecentEvents state={feed.state} />
+        <Leaders leader={feed.state.lastLeader?.name} />
       </div>
     </main>
-    <Hatching />
+    <HatchPattern />
   </>;
 }

@@ -1,28 +1,28 @@
-// Once, with the token that the platform made for its operators.
+// Sign-in page. Exchanges the admin token for a session cookie.
 import { useState } from 'react';
-import { Refused, said, signIn } from './api';
+import { ApiError, errorMessage, signIn } from './api';
 
-const WRONG: Record<string, string> = {
-  token_wrong: 'This is not the token of this platform. Each has its own.',
-  no_such_route: 'This server was started without an operators’ token, so there is no console. Give it --admin-token-file.',
+const SIGN_IN_ERRORS: Record<string, string> = {
+  token_wrong: 'Incorrect admin token. Each platform has its own.',
+  no_such_route: 'The console is disabled because this server has no admin token. Start it with --admin-token-file.',
 };
 
 export function SignIn({ done }: { done: () => void }) {
   const [error, setError] = useState('');
   return (
     <main id="main" className="sign-in" tabIndex={-1}>
-      <h1>Operators’ console</h1>
+      <h1>Admin console</h1>
       <form onSubmit={(event) => {
         event.preventDefault();
         const token = new FormData(event.currentTarget).get('token')!.toString().trim();
         setError('');
-        signIn(token).then(done, (refused) => setError(refused instanceof Refused ? WRONG[refused.code] ?? said(refused) : 'No answer. Is the platform running?'));
+        signIn(token).then(done, (failure) => setError(failure instanceof ApiError ? SIGN_IN_ERRORS[failure.code] ?? errorMessage(failure) : 'No response. Is the platform running?'));
       }}>
         <div className="field">
-          <label htmlFor="token">Operators’ token</label>
+          <label htmlFor="token">Admin token</label>
           <input id="token" name="token" type="password" required autoComplete="current-password" spellCheck={false} aria-invalid={error !== ''} aria-describedby="token-error token-hint" />
           <p className="error" id="token-error" role="alert">{error}</p>
-          <p className="hint" id="token-hint">64 digits and letters, in the file that <code>./bookstore status</code> names on the machine of the platform. This browser then stays signed in for twelve hours.</p>
+          <p className="hint" id="token-hint">64 characters. Run <code>./bookstore status</code> on the platform’s host to find the token file. The session lasts twelve hours.</p>
         </div>
         <button className="button">Sign in</button>
       </form>

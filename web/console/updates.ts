@@ -1,50 +1,54 @@
-// What has happened between two looks at the platform, and how one would tell it to a colleague. Pure.
-import { absence } from './absence';
-import { both, count, duration } from './format';
-import { isGone, leaderOf, nameOf, quorumOf, since, type Cluster, type News, type State } from './state';
+// Derives the entries of "Recent events" from two consecutive cluster states and formats them. Has
+// no side effects.
+import { describeOutage } from './absence';
+import { joinNames, count, duration, plural } from './format';
+import { isDown, leaderOf, nameOf, quorumOf, currentInterval, type Cluster, type Update, type State } from './state';
 
-const silent = (cluster: Cluster) => cluster.members.filter(isGone).map(nameOf);
-const isPaused = (cluster: Cluster) => cluster.members.length - silent(cluster).length < quorumOf(cluster);
+const unreachable = (cluster: Cluster) => cluster.members.filter(isDown).map(nameOf);
+const isPaused = (cluster: Cluster) => cluster.members.length - unreachable(cluster).length < quorumOf(cluster);
 
-export function newsOf(before: State, after: State, at: number): News[] {
-  const was = before.cluster!;
-  const is = after.cluster!;
-  const news: News[] = [];
-  const leader = leaderOf(is);
-  const gone = silent(is);
-  if (leader && before.led && before.led.name !== leader) {
-    news.push({ at, event: 'leading', member: leader, after: before.led.name, silent: gone.includes(before.led.name), vacant_ms: at - before.led.at });
+export function updatesBetween(before: State, after: State, at: number): Update[] {
+  const oldCluster = before.cluster!;
+  const newCluster = after.cluster!;
+  const updates: Update[] = [];
+  const leader = leaderOf(newCluster);
+  const down = unreachable(newCluster);
+  if (leader && before.lastLeader && before.lastLeader.name !== leader) {
+    updates.push({ at, event: 'leader_changed', member: leader, after: before.lastLeader.name, unreachable: down.includes(before.lastLeader.name), leaderless_ms: at - before.lastLeader.at });
   }
-  if (isPaused(is) && !isPaused(was)) news.push({ at, event: 'no_leader', silent: gone });
-  const people = (cluster: Cluster) => [
-    ...cluster.members.map((member) => ({ name: nameOf(member), member: true, gone: isGone(member), code: '', problem: member.problem, behind: member.behind })),
-    ...cluster.services.map(({ name, code, problem }) => ({ name, member: false, gone: problem !== '', code, problem, behind: 0 })),
+  if (isPaused(newCluster) && !isPaused(oldCluster)) updates.push({ at, event: 'quorum_lost', unreachable: down });
+  const processes = (cluster: Cluster) => [
+    ...cluster.members.map((member) => ({ name: nameOf(member), member: true, down: isDown(member), code: '', problem: member.problem, behind: member.behind })),
+    ...cluster.services.map(({ name, code, problem }) => ({ name, member: false, down: problem !== '', code, problem, behind: 0 })),
   ];
-  const then = new Map(people(was).map((one) => [one.name, one]));
-  for (const one of people(is)) {
-    const earlier = then.get(one.name);
-    if (!earlier || earlier.gone === one.gone) continue;
+  const previous = new Map(processes(oldCluster).map((one) => [one.name, one]));
+  for (const one of processes(newCluster)) {
+    const earlier = previous.get(one.name);
+    if (!earlier || earlier.down === one.down) continue;
     const { name, member, code, problem, behind } = one;
-    const led = name === before.led?.name;  // its going is told with who leads since
-    if (one.gone && !led && !(member && isPaused(is))) news.push({ at, event: 'gone', name, member, code, problem });
-    if (!one.gone) news.push({ at, event: 'back', name, member, behind, away_ms: at - (since(before, name)?.from ?? at) });
+    // A leader's failure is reported with the leader change.
+    const wasLeader = name === before.lastLeader?.name;
+    if (one.down && !wasLeader && !(member && isPaused(newCluster))) updates.push({ at, event: 'down', name, member, code, problem });
+    if (!one.down) updates.push({ at, event: 'recovered', name, member, behind, downtime_ms: at - (currentInterval(before, name)?.from ?? at) });
   }
-  return news;
+  return updates;
 }
 
-export function tell(news: News, refused: number): string {
-  switch (news.event) {
-    case 'leading':
+// Returns the text of an event. `rejected` is the number of checkouts rejected during a leader
+// change.
+export function describeUpdate(update: Update, rejected: number): string {
+  switch (update.event) {
+    case 'leader_changed':
       return [
-        `${news.after}, which led, ${news.silent ? 'stopped answering' : 'handed over'}. ${news.member} leads since.`,
-        `The shop was without a leader for at most ${duration(news.vacant_ms)}:`,
-        refused > 0 ? `${count(refused)} shoppers were turned away, uncharged.` : 'nobody was turned away.',
+        `Leader ${update.after} ${update.unreachable ? 'stopped responding' : 'transferred leadership'}. ${update.member} is the new leader.`,
+        `No leader for at most ${duration(update.leaderless_ms)}:`,
+        rejected > 0 ? `${plural(rejected, 'checkout')} rejected, not charged.` : 'no checkouts rejected.',
       ].join(' ');
-    case 'no_leader':
-      return `${both(news.silent)} ${news.silent.length === 1 ? 'is' : 'are'} gone. Who is left cannot decide alone, so the shop pauses.`;
-    case 'gone':
-      return news.member ? `${news.name} stopped answering. It did not lead, so nothing paused.` : `${news.name} ${absence(news).is}: ${news.problem}.`;
-    case 'back':
-      return `${news.name} is back after ${duration(news.away_ms)}${news.behind > 2 ? ` and fetches the ${count(news.behind)} entries that it missed` : ''}.`;
+    case 'quorum_lost':
+      return `${joinNames(update.unreachable)} ${update.unreachable.length === 1 ? 'is' : 'are'} down. The cluster has no quorum, so checkout is paused.`;
+    case 'down':
+      return update.member ? `${update.name} stopped responding. It was not the leader, so there was no interruption.` : `${update.name} ${describeOutage(update).status}: ${update.problem}.`;
+    case 'recovered':
+      return `${update.name} recovered after ${duration(update.downtime_ms)}${update.behind > 2 ? ` and is catching up on ${count(update.behind)} entries` : ''}.`;
   }
 }

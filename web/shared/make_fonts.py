@@ -1,9 +1,9 @@
 #!/usr/bin/python3
-"""Cuts the pages' fonts out of the distribution's packages (all SIL OFL 1.1): make_fonts.py FOLDER
+"""Subsets the pages' fonts from the distribution's packages (all SIL OFL 1.1): make_fonts.py FOLDER
 
-Each face comes in parts, and a browser fetches all but the first only for a page that shows one of their
-letters (unicode-range). fonts.css names those that were cut: a face whose package is missing is left out,
-and the pages use what the reader has.
+Each face is split into subsets. A browser always fetches the first, and the others only for a page
+that uses one of their characters (unicode-range). fonts.css lists the generated subsets. A face whose
+package is missing is skipped, and the pages fall back to system fonts.
 """
 import os
 import pathlib
@@ -13,7 +13,7 @@ from fontTools import subset
 from fontTools.ttLib import TTFont
 from fontTools.varLib import instancer
 
-FROM = pathlib.Path(os.environ.get("FONTS", "/usr/share/fonts"))
+FONT_ROOT = pathlib.Path(os.environ.get("FONTS", "/usr/share/fonts"))
 
 WESTERN = "20-7E A0 A3 A9 AB B7 BB BF-FF 152-153 2013-2014 2018-201E 2026 20AC 2212"
 CAPITALS = "20-60 C0-DE 2013 2019 2026"
@@ -22,14 +22,14 @@ VIETNAMESE = "1A0-1B0 1EA0-1EF9"
 WORLD = VIETNAMESE + " 384-3CE 400-45F 490-491"
 
 
-def from_400_to_800(font):
-    """Inter's weights that the pages use; version 4 has an axis for sizes too."""
+def limit_weights(font):
+    """Limits Inter to the weights in use and pins the optical size axis of version 4."""
     axes = {axis.axisTag for axis in font["fvar"].axes}
     return instancer.instantiateVariableFont(font, {"wght": (400, 800)} | ({"opsz": 14} if "opsz" in axes else {}))
 
 
 def with_lining_figures(font):
-    """Vollkorn's own figures are old-style, in which 1 looks like I. A shop has prices."""
+    """Makes lining figures the default. Vollkorn's old-style 1 looks like I in a price."""
     gsub = font["GSUB"].table
     lining = {}
     for feature in gsub.FeatureList.FeatureRecord:
@@ -44,9 +44,10 @@ def with_lining_figures(font):
     return font
 
 
-# Family, weights, file (Debian 12's, then 13's), how it is prepared, and the parts: name, letters, features.
+# Family, weights, file (Debian 12|Debian 13), preparation function, and subsets (name, code points,
+# features).
 FACES = [
-    ("Inter", "400 800", "truetype/inter-vf/Inter-roman.var.ttf|truetype/inter-vf/InterVariable.ttf", from_400_to_800,
+    ("Inter", "400 800", "truetype/inter-vf/Inter-roman.var.ttf|truetype/inter-vf/InterVariable.ttf", limit_weights,
      [("inter", WESTERN, "kern tnum"), ("inter-central", CENTRAL, ""), ("inter-world", VIETNAMESE, "")]),
     ("Vollkorn", "400", "truetype/vollkorn/Vollkorn-Regular.ttf", with_lining_figures,
      [("vollkorn", WESTERN, "kern"), ("vollkorn-central", CENTRAL, ""), ("vollkorn-world", WORLD, "")]),
@@ -57,12 +58,12 @@ FACES = [
 ]
 
 
-def cut(source, letters, features, target):
+def write_subset(source, code_points, features, target):
     options = subset.Options(flavor="woff2", layout_features=features.split(), hinting=False, desubroutinize=True)
     options.notdef_outline = True
     font = subset.load_font(source, options)
     subsetter = subset.Subsetter(options)
-    subsetter.populate(unicodes=subset.parse_unicodes(letters.replace(" ", ",")))
+    subsetter.populate(unicodes=subset.parse_unicodes(code_points.replace(" ", ",")))
     subsetter.subset(font)
     subset.save_font(font, target, options)
 
@@ -72,18 +73,18 @@ def main(folder):
     out.mkdir(parents=True, exist_ok=True)
     rules = []
     for family, weight, files, prepare, parts in FACES:
-        file = next((FROM / file for file in files.split("|") if (FROM / file).exists()), None)
+        file = next((FONT_ROOT / file for file in files.split("|") if (FONT_ROOT / file).exists()), None)
         if file is None:
-            print(f"no {family}: {FROM}/{files} is missing; pages use the reader's fonts instead")
+            print(f"no {family}: {FONT_ROOT}/{files} is missing; the pages fall back to system fonts")
             continue
         prepared = out / "prepared"
         font = TTFont(file)
         (prepare(font) if prepare else font).save(prepared)
-        for at, (name, letters, features) in enumerate(parts):
-            cut(str(prepared), letters, features, str(out / f"{name}.woff2"))
-            ranges = "unicode-range: " + ", ".join("U+" + each for each in letters.split()) + "; "
+        for index, (name, code_points, features) in enumerate(parts):
+            write_subset(str(prepared), code_points, features, str(out / f"{name}.woff2"))
+            ranges = "unicode-range: " + ", ".join("U+" + each for each in code_points.split()) + "; "
             rules.append(f'@font-face {{ font-family: "{family}"; font-weight: {weight}; font-display: swap; '
-                         f'{ranges if at else ""}src: url(./{name}.woff2) format("woff2"); }}')
+                         f'{ranges if index else ""}src: url(./{name}.woff2) format("woff2"); }}')
         prepared.unlink()
     (out / "fonts.css").write_text("\n".join(rules) + "\n")
 

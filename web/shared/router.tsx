@@ -1,77 +1,81 @@
-// Where the shopper is: the address, links that change it without a new page, and the way back to the
-// same spot.
+// Client-side router on the History API, with scroll restoration. Used by the shop and the console.
 import { createContext, forwardRef, useContext, useEffect, useLayoutEffect, useState, type AnchorHTMLAttributes } from 'react';
 import { flushSync } from 'react-dom';
 
-export interface Place { path: string; query: URLSearchParams; visit: number }
+// The current URL. `visit` increases with every navigation that does not stay on the same page.
+export interface Route { path: string; query: URLSearchParams; visit: number }
 
-const here = (visit: number): Place => ({ path: location.pathname, query: new URLSearchParams(location.search), visit });
+const currentRoute = (visit: number): Route => ({ path: location.pathname, query: new URLSearchParams(location.search), visit });
 
-const Context = createContext<Place>(here(0));
-export const usePlace = () => useContext(Context);
-export const AtPlace = Context.Provider;
+const Context = createContext<Route>(currentRoute(0));
+export const useRoute = () => useContext(Context);
+export const RouteProvider = Context.Provider;
 
-type Told = (how: 'new' | 'back' | 'same') => void;
-let tell: Told = () => {};
+type Listener = (navigationKind: 'new' | 'back' | 'same') => void;
+let notify: Listener = () => {};
 
-const spots = new Map<string, number>();  // how far down each entry of the history was
-const spot = () => history.state?.spot ?? 'first';
+const scrollOffsets = new Map<string, number>();  // Scroll offset of each history entry.
+const entryId = () => history.state?.spot ?? 'first';
 
-// `same`: another question of the same page, so nothing moves.
-export function go(url: string, { same = false, replace = false } = {}) {
-  spots.set(spot(), scrollY);
-  history[replace ? 'replaceState' : 'pushState']({ spot: replace ? spot() : crypto.getRandomValues(new Uint32Array(1))[0] }, '', url);
-  tell(same ? 'same' : 'new');
+// Navigates without a page load. `same` marks a new query on the same page, which keeps the scroll
+// position and focus. `replace` replaces the current history entry.
+export function navigate(url: string, { same = false, replace = false } = {}) {
+  scrollOffsets.set(entryId(), scrollY);
+  history[replace ? 'replaceState' : 'pushState']({ spot: replace ? entryId() : crypto.getRandomValues(new Uint32Array(1))[0] }, '', url);
+  notify(same ? 'same' : 'new');
 }
 
-// A book that is pressed goes from its shelf to its own page, where browsers can show that and motion is
-// welcome: the cover here and the one there have one name (shop.css).
-export function take(cover: Element | null | undefined, url: string) {
-  const still = matchMedia('(prefers-reduced-motion: reduce)').matches;
-  if (!cover || still || !('startViewTransition' in document)) return go(url);
+// Navigates to a book's page and animates `cover` to its new position, if the browser supports view
+// transitions and reduced motion is off. Both covers have the same view-transition-name (shop.css).
+export function navigateWithTransition(cover: Element | null | undefined, url: string) {
+  const reducedMotion = matchMedia('(prefers-reduced-motion: reduce)').matches;
+  if (!cover || reducedMotion || !('startViewTransition' in document)) return navigate(url);
   cover.classList.add('taken');
-  const moving = (document as { startViewTransition: (change: () => void) => { ready: Promise<void> } }).startViewTransition(() => flushSync(() => go(url)));
-  moving.ready.catch(() => {});  // a second press cuts it short
+  const transition = (document as { startViewTransition: (change: () => void) => { ready: Promise<void> } }).startViewTransition(() => flushSync(() => navigate(url)));
+  transition.ready.catch(() => {});  // Rejects if a second click interrupts the transition.
 }
 
-export function useAddress(): Place {
-  const [place, setPlace] = useState(() => here(0));
-  const [how, setHow] = useState<Parameters<Told>[0]>('same');
+// Returns the current route and updates it on navigation. Call it once, in the root component.
+export function useRouter(): Route {
+  const [route, setRoute] = useState(() => currentRoute(0));
+  const [navigationKind, setNavigationKind] = useState<Parameters<Listener>[0]>('same');
   useEffect(() => {
     history.scrollRestoration = 'manual';
-    let left = spot();
-    tell = (kind) => {
-      left = spot();
-      setHow(kind);
-      setPlace((before) => here(before.visit + (kind === 'same' ? 0 : 1)));
+    let previousEntry = entryId();
+    notify = (kind) => {
+      previousEntry = entryId();
+      setNavigationKind(kind);
+      setRoute((before) => currentRoute(before.visit + (kind === 'same' ? 0 : 1)));
     };
-    const back = () => {
-      spots.set(left, scrollY);
-      tell('back');
+    const onPopState = () => {
+      scrollOffsets.set(previousEntry, scrollY);
+      notify('back');
     };
-    addEventListener('popstate', back);
-    return () => removeEventListener('popstate', back);
+    addEventListener('popstate', onPopState);
+    return () => removeEventListener('popstate', onPopState);
   }, []);
-  // A new page is read from its beginning; a page that was left, from where it was left.
+  // Scroll a new page to the top, and restore the previous position when going back.
   useLayoutEffect(() => {
-    if (how === 'same') return;
-    scrollTo(0, how === 'back' ? spots.get(spot()) ?? 0 : 0);
-    if (how === 'new') document.querySelector<HTMLElement>('main')?.focus({ preventScroll: true });
-  }, [place.visit]);
-  return place;
+    if (navigationKind === 'same') return;
+    scrollTo(0, navigationKind === 'back' ? scrollOffsets.get(entryId()) ?? 0 : 0);
+    if (navigationKind === 'new') document.querySelector<HTMLElement>('main')?.focus({ preventScroll: true });
+  }, [route.visit]);
+  return route;
 }
 
 type LinkProps = AnchorHTMLAttributes<HTMLAnchorElement> & {
-  href: string; same?: boolean; go?: (link: HTMLAnchorElement, url: string) => void;
+  href: string; same?: boolean; navigate?: (link: HTMLAnchorElement, url: string) => void;
 };
 
-export const Link = forwardRef<HTMLAnchorElement, LinkProps>(function Link({ href, same, go: way, onClick, ...rest }, ref) {
+// An anchor that navigates without a page load. Clicks with a modifier key keep their default
+// behaviour.
+export const Link = forwardRef<HTMLAnchorElement, LinkProps>(function Link({ href, same, navigate: customNavigate, onClick, ...rest }, ref) {
   return <a ref={ref} href={href} {...rest} onClick={(event) => {
     onClick?.(event);
     if (event.defaultPrevented || event.button || event.metaKey || event.ctrlKey || event.shiftKey || event.altKey) return;
     event.preventDefault();
-    if (way) way(event.currentTarget, href);
-    else go(href, { same });
+    if (customNavigate) customNavigate(event.currentTarget, href);
+    else navigate(href, { same });
   }} />;
 });
 

@@ -1,4 +1,5 @@
-// The shop's API as the pages use it. /openapi.json has the whole of it.
+// Types and HTTP client for the /v1 API, limited to what the shop uses. /openapi.json has the full
+// specification.
 import type { Money } from '../shared/money';
 
 export type { Money } from '../shared/money';
@@ -6,23 +7,24 @@ export type { Money } from '../shared/money';
 export interface Book {
   id: string; isbn13?: string; title: string; authors: string[]; year?: number; language: string;
   subjects: string[]; description: string; price: Money; available?: number;
-  cover?: Picture;
+  cover?: CoverImage;
 }
-export interface Picture { url: string; width: number; height: number }
+export interface CoverImage { url: string; width: number; height: number }
 
-// How many books each value of a filter would leave, as the other filters are set.
-export type Counts = Record<string, [value: string | number, books: number][]>;
+// For each filter, the number of books that each value would match, with the other filters
+// unchanged.
+export type FilterCounts = Record<string, [value: string | number, books: number][]>;
 
 export interface BookPage {
-  items: Book[]; next_cursor: string | null; total?: number; counts?: Counts;
+  items: Book[]; next_cursor: string | null; total?: number; counts?: FilterCounts;
   did_you_mean?: string; suggestions?: { reason: string; book: Book }[];
 }
 
-export interface Because {
+export interface SuggestionReason {
   kind: 'bought_together' | 'similar' | 'because_you_bought' | 'popular';
   title?: string; customers?: number; subjects?: string[]; author?: string; next_volume?: boolean;
 }
-export interface Suggestion { book_id: string; title: string; authors: string[]; because: Because }
+export interface Suggestion { book_id: string; title: string; authors: string[]; because: SuggestionReason }
 
 export type Status = 'received' | 'submitting' | 'in_review' | 'accepted' | 'executing' | 'completed'
   | 'failed' | 'needs_attention' | 'rejected' | 'canceled';
@@ -35,9 +37,11 @@ export interface Order {
   customer_token?: string;
 }
 
+// A validation error. `pointer` is the JSON pointer of the field in the request.
 export interface FieldError { pointer: string; code: string; detail?: string }
 
-// What the API says instead of an answer (RFC 9457), and what came from something between us and it.
+// An error response: the API's problem details (RFC 9457), or an error from a proxy. A response
+// without a problem code gets the code `no_answer`.
 export class Problem extends Error {
   constructor(readonly status: number, readonly code: string, readonly errors: FieldError[] = [],
     readonly retryable = false, readonly retryAfterMs = 1000, readonly orderId?: string) {
@@ -45,50 +49,53 @@ export class Problem extends Error {
   }
 }
 
-export interface Answer<T> { status: number; body: T; etag: string | null }
+export interface ApiResponse<T> { status: number; body: T; etag: string | null }
 
-export const ANSWER_MS = 30_000;  // the server's own deadlines are shorter
+export const REQUEST_TIMEOUT_MS = 30_000;  // Longer than the server's own deadlines.
 
-export interface Question { method?: string; headers?: Record<string, string>; body?: unknown; signal?: AbortSignal; waitS?: number }
+// `waitSeconds` > 0 makes the request a long poll (`Prefer: wait`) and extends its timeout.
+export interface RequestOptions { method?: string; headers?: Record<string, string>; body?: unknown; signal?: AbortSignal; waitSeconds?: number }
 
-// Rejects with a Problem, or with what fetch throws when nothing came back.
-export async function ask<T>(path: string, { method = 'GET', headers = {}, body, signal, waitS = 0 }: Question = {}): Promise<Answer<T>> {
-  const clock = new AbortController();
-  const late = setTimeout(() => clock.abort(), ANSWER_MS + 1000 * waitS);
-  const stop = () => clock.abort();
-  signal?.addEventListener('abort', stop);
-  if (signal?.aborted) stop();
+// Sends a JSON request. Resolves for 2xx and for 304, which has no body. Rejects with a Problem for
+// any other status, and with the error of fetch() on network failure, timeout or abort.
+export async function apiRequest<T>(path: string, { method = 'GET', headers = {}, body, signal, waitSeconds = 0 }: RequestOptions = {}): Promise<ApiResponse<T>> {
+  const controller = new AbortController();
+  const timer = setTimeout(() => controller.abort(), REQUEST_TIMEOUT_MS + 1000 * waitSeconds);
+  const abort = () => controller.abort();
+  signal?.addEventListener('abort', abort);
+  if (signal?.aborted) abort();
   try {
-    const answer = await fetch(path, {
+    const response = await fetch(path, {
       method,
-      headers: { ...headers, ...body !== undefined && { 'Content-Type': 'application/json' }, ...waitS > 0 && { Prefer: `wait=${waitS}` } },
+      headers: { ...headers, ...body !== undefined && { 'Content-Type': 'application/json' }, ...waitSeconds > 0 && { Prefer: `wait=${waitSeconds}` } },
       body: body === undefined ? undefined : JSON.stringify(body),
-      signal: clock.signal,
+      signal: controller.signal,
     });
-    const said = answer.status === 304 ? undefined : await answer.json().catch(() => ({}));
-    if (answer.ok || answer.status === 304) return { status: answer.status, body: said, etag: answer.headers.get('ETag') };
-    throw new Problem(answer.status, said.code ?? 'no_answer', said.errors, said.retryable ?? answer.status >= 500,
-      said.retry_after_ms ?? 1000, said.order_id);
+    const payload = response.status === 304 ? undefined : await response.json().catch(() => ({}));
+    if (response.ok || response.status === 304) return { status: response.status, body: payload, etag: response.headers.get('ETag') };
+    throw new Problem(response.status, payload.code ?? 'no_answer', payload.errors, payload.retryable ?? response.status >= 500,
+      payload.retry_after_ms ?? 1000, payload.order_id);
   } finally {
-    clearTimeout(late);
-    signal?.removeEventListener('abort', stop);
+    clearTimeout(timer);
+    signal?.removeEventListener('abort', abort);
   }
 }
 
-// ---- Books: what was seen once is shown at once, and then as it is now -----------------------------
+// ---- Books ----
 
-const seen = new Map<string, Book>();
+// Every book fetched so far. Pages render the cached copy first and then refresh it.
+const bookCache = new Map<string, Book>();
 
-export const seenBook = (id: string) => seen.get(id);
+export const cachedBook = (id: string) => bookCache.get(id);
 
 export async function readBook(id: string): Promise<Book> {
-  const { body } = await ask<Book>(`/v1/books/${encodeURIComponent(id)}`);
-  seen.set(id, body);
+  const { body } = await apiRequest<Book>(`/v1/books/${encodeURIComponent(id)}`);
+  bookCache.set(id, body);
   return body;
 }
 
-export async function readBooks(question: URLSearchParams, signal?: AbortSignal): Promise<BookPage> {
-  const { body } = await ask<BookPage>(`/v1/books?${question}`, { signal });
-  for (const book of body.items) seen.set(book.id, book);
+export async function readBooks(query: URLSearchParams, signal?: AbortSignal): Promise<BookPage> {
+  const { body } = await apiRequest<BookPage>(`/v1/books?${query}`, { signal });
+  for (const book of body.items) bookCache.set(book.id, book);
   return body;
 }

@@ -1,123 +1,138 @@
-// One purchase, from the press of the button to an order (ADR 53): it is sent while the shopper wants it and
-// nobody has decided, always under the cart's key, so that it buys once however often it is sent.
-import { ANSWER_MS, Problem, ask, type Order } from './api';
-import { askAsCustomer } from './customer';
-import { cameToNothing, kept, placed, press, settle, type Press, type Refusal } from './storage';
+// Submits a checkout and determines its outcome (ADR 53). The request is retried until the server
+// accepts or rejects it, or the attempt is stopped. Every retry uses the cart's idempotency key, so
+// at most one order is created.
+import { REQUEST_TIMEOUT_MS, Problem, apiRequest, type Order } from './api';
+import { customerRequest } from './customer';
+import { isFailedOrRejected, store, recordOrder, attempts, settleOrder, type SubmitAttempt, type Rejection } from './storage';
 
-const WAIT_MAX_MS = 10_000;
-const LEASE_MS = ANSWER_MS + WAIT_MAX_MS + 5000;  // from one request to the next
-const WANTED_MS = 600_000;  // who pressed the button longer ago may have bought elsewhere
-const LOOK_MS = 1000;
-const LOOK_MAX_MS = 60_000;
-const DENIALS = 5;  // a question can overtake its order, so "nothing here" must be said so often in a row
+const BACKOFF_MAX_MS = 10_000;
+const LEASE_MS = REQUEST_TIMEOUT_MS + BACKOFF_MAX_MS + 5000;  // Covers one request and one backoff.
+const ATTEMPT_TIMEOUT_MS = 600_000;  // After this long, the shopper may have bought the books elsewhere.
+const POLL_MS = 1000;
+const POLL_MAX_MS = 60_000;
+// A status query can overtake its order request, so "no order" is trusted only after this many
+// consecutive responses.
+const NO_ORDER_CONFIRMATIONS = 5;
 
-// For `ms`, or until a change in any tab makes `over` true.
-const pause = (ms: number, over: () => boolean) => new Promise<void>((resolve) => {
-  const timer = setTimeout(end, over() ? 0 : ms);
-  const unsubscribe = kept.subscribe(() => { if (over()) end(); });
+// Waits for `ms`, or until a store change in any tab makes `isDone` return true.
+const pause = (ms: number, isDone: () => boolean) => new Promise<void>((resolve) => {
+  const timer = setTimeout(end, isDone() ? 0 : ms);
+  const unsubscribe = store.subscribe(() => { if (isDone()) end(); });
   function end() {
     clearTimeout(timer);
     unsubscribe();
     resolve();
   }
 });
-const backoffMs = ({ retryAfterMs }: Problem, tries: number) => Math.min(WAIT_MAX_MS, retryAfterMs * 1.5 ** tries);
+const backoffMs = ({ retryAfterMs }: Problem, tries: number) => Math.min(BACKOFF_MAX_MS, retryAfterMs * 1.5 ** tries);
 
-// A Problem, also of a call that came to no answer: then nobody knows what became of it.
-const problemOf = (reason: unknown) => (reason instanceof Problem ? reason : new Problem(0, 'no_answer', [], true));
-const askAbout = (key: string) => ask<Order>('/v1/checkout', { headers: { 'Idempotency-Key': key } }).then(({ body }) => body, problemOf);
+// Converts a network failure or timeout, whose outcome is unknown, to a retryable Problem.
+const toProblem = (error: unknown) => (error instanceof Problem ? error : new Problem(0, 'no_answer', [], true));
+const queryByKey = (key: string) => apiRequest<Order>('/v1/checkout', { headers: { 'Idempotency-Key': key } }).then(({ body }) => body, toProblem);
 
+// Returns the expiry time of a lease that starts now, in milliseconds since the epoch.
 export const newLease = () => Date.now() + LEASE_MS;
-// One that ends too far ahead was written before the clock was set back.
-const leased = (now?: Press) => now !== undefined && Date.now() < now.leaseUntil && now.leaseUntil <= newLease() + LOOK_MS;
-export const isSending = (now?: Press) => leased(now) && !now?.stop;
+// A lease that expires too far in the future predates a backward clock step and is ignored.
+const hasLease = (attempt?: SubmitAttempt) => attempt !== undefined && Date.now() < attempt.leaseUntil && attempt.leaseUntil <= newLease() + POLL_MS;
+// Returns true if a tab holds the attempt's lease and the attempt has not been stopped.
+export const isSending = (attempt?: SubmitAttempt) => hasLease(attempt) && !attempt?.stop;
 
-// ---- The tab that has the card ---------------------------------------------------------------------
+// ---- The sending tab, which alone has the card details ----
 
-// Until an order or a verdict comes, or, with neither, nobody wants it any more.
-async function send(key: string, id: string, form: object, tell: (code: string) => void): Promise<Order | Problem | undefined> {
-  const until = Date.now() + WANTED_MS;
-  const over = () => !isSending(press.read(id)) || Date.now() >= until;
+// Posts the checkout with retries. Returns the order, a non-retryable Problem, or undefined if the
+// attempt was stopped or timed out first.
+async function send(key: string, id: string, requestBody: object, onProblem: (code: string) => void): Promise<Order | Problem | undefined> {
+  const deadline = Date.now() + ATTEMPT_TIMEOUT_MS;
+  const isDone = () => !isSending(attempts.read(id)) || Date.now() >= deadline;
   let unanswered = false;
-  for (let tries = 0; !over(); tries++) {
-    press.note(id, { leaseUntil: newLease(), unanswered: true });
-    const answer = await askAsCustomer<Order>('/v1/checkout', { method: 'POST', headers: { 'Idempotency-Key': key }, body: form }).then(({ body }) => body, problemOf);
-    if (!(answer instanceof Problem && answer.retryable)) return answer;
-    unanswered ||= answer.code === 'no_answer';
-    press.note(id, { unanswered });
-    tell(answer.code);
-    await pause(backoffMs(answer, tries), over);
+  for (let tries = 0; !isDone(); tries++) {
+    attempts.update(id, { leaseUntil: newLease(), unanswered: true });
+    const result = await customerRequest<Order>('/v1/checkout', { method: 'POST', headers: { 'Idempotency-Key': key }, body: requestBody }).then(({ body }) => body, toProblem);
+    if (!(result instanceof Problem && result.retryable)) return result;
+    unanswered ||= result.code === 'no_answer';
+    attempts.update(id, { unanswered });
+    onProblem(result.code);
+    await pause(backoffMs(result, tries), isDone);
   }
   return undefined;
 }
 
-// The key has bought before, with another form than this one: its address is not known here.
-async function adopt(key: string) {
-  const order = await askAbout(key);
-  if (!(order instanceof Problem)) placed(order, key, { items: order.lines.map(({ book_id, quantity }) => ({ book_id, quantity })) });
+// Records the order that an earlier request with a different body created under this key. Its
+// address is not available.
+async function adoptExistingOrder(key: string) {
+  const order = await queryByKey(key);
+  if (!(order instanceof Problem)) recordOrder(order, key, { items: order.lines.map(({ book_id, quantity }) => ({ book_id, quantity })) });
 }
 
-// The outcome goes into what is kept; one that is not known when the sending ends is left to lookBack().
-// `tell` hears the code of every answer that is no order.
-export async function buy(key: string, begun: Press, form: object, tell: (code: string) => void): Promise<void> {
-  const { id } = begun;
-  const leave = () => {  // the back/forward cache would wake this page later, and it would send on
-    press.stop(id, 'left');
-    press.note(id, { leaseUntil: 0 });
+// Runs one submit attempt and writes the outcome to the store. If the outcome is unknown when
+// sending ends, resolveAttempt() determines it. `onProblem` receives the code of every failed
+// request.
+export async function runAttempt(key: string, attempt: SubmitAttempt, requestBody: object, onProblem: (code: string) => void): Promise<void> {
+  const { id } = attempt;
+  // Without this, a page restored from the back/forward cache would resume sending.
+  const onPageHide = () => {
+    attempts.stop(id, 'left');
+    attempts.update(id, { leaseUntil: 0 });
   };
-  addEventListener('pagehide', leave);
-  const answer = await send(key, id, form, tell);
-  if (answer instanceof Problem) {
-    const { code, errors, orderId } = answer;
-    tell(code);
-    if (code === 'key_reused') await adopt(key);
-    press.notBought(id, { code, errors, orderId });
-  } else if (answer) {
-    placed(answer, key, begun);
+  addEventListener('pagehide', onPageHide);
+  const result = await send(key, id, requestBody, onProblem);
+  if (result instanceof Problem) {
+    const { code, errors, orderId } = result;
+    onProblem(code);
+    if (code === 'key_reused') await adoptExistingOrder(key);
+    attempts.reject(id, { code, errors, orderId });
+  } else if (result) {
+    recordOrder(result, key, attempt);
   } else {
-    press.stop(id, 'gave_up');
-    press.note(id, { leaseUntil: 0 });
+    attempts.stop(id, 'gave_up');
+    attempts.update(id, { leaseUntil: 0 });
   }
-  removeEventListener('pagehide', leave);
+  removeEventListener('pagehide', onPageHide);
 }
 
-// ---- Every tab -------------------------------------------------------------------------------------
+// ---- All tabs ----
 
-function endOf({ stop = 'left', unanswered }: Press, { status, code, errors }: Problem): Refusal {
+// Returns the rejection to show for an attempt, given the error response to its status query. The
+// code is `perhaps` if the server does not support the query.
+function rejectionFor({ stop = 'left', unanswered }: SubmitAttempt, { status, code, errors }: Problem): Rejection {
   if (status === 405 || code === 'no_such_route') return { code: 'perhaps', errors: [] };
-  // Where every request had its answer, a refusal under this key is that of an earlier press.
+  // If every request got a response, a rejection stored under this key is from an earlier attempt.
   return status === 404 || !unanswered ? { code: stop, errors: [] } : { code, errors };
 }
 
-// An order that came to nothing has given its key back, and says nothing of a later press.
-const isEarlier = (order: Order) => cameToNothing(order) && kept.read().placed.some(({ id, key }) => id === order.id && !key);
+// Returns true for a failed order that has already released its key. Such an order belongs to an
+// earlier attempt.
+const isFromEarlierAttempt = (order: Order) => isFailedOrRejected(order) && store.read().placed.some(({ id, key }) => id === order.id && !key);
 
-// Finds out what became of a press once no tab sends it, and keeps that. Asking buys nothing. Ends when any
-// tab knows; as long as the shop does not answer it asks on, less and less often.
-export async function lookBack(key: string, id: string): Promise<void> {
-  const free = () => !leased(press.read(id));
-  const known = () => !press.read(id);
-  while (!free()) await pause(LOOK_MS, free);
-  if (!known()) press.stop(id, 'left');  // its tab is gone without a word
-  for (let tries = 0, denials = 0; !known();) {
-    const answer = await askAbout(key);
-    const now = press.read(id);
-    if (!now) return;
-    if (!(answer instanceof Problem) && !isEarlier(answer)) return placed(answer, key, now);
-    const problem = answer instanceof Problem ? answer : new Problem(404, 'no_such_purchase');
-    denials = problem.retryable ? 0 : denials + 1;
-    if (denials >= (now.unanswered ? DENIALS : 1)) return press.notBought(id, endOf(now, problem));
-    await pause(problem.retryable ? backoffMs(problem, tries++) : LOOK_MS, known);
+// Waits until no tab holds the attempt's lease, then queries its outcome (GET /v1/checkout, which
+// never creates an order) and stores it. Retries with backoff while the server is unavailable.
+// Returns once any tab has stored the outcome.
+export async function resolveAttempt(key: string, id: string): Promise<void> {
+  const isLeaseFree = () => !hasLease(attempts.read(id));
+  const isResolved = () => !attempts.read(id);
+  while (!isLeaseFree()) await pause(POLL_MS, isLeaseFree);
+  if (!isResolved()) attempts.stop(id, 'left');  // The sending tab may have crashed without stopping it.
+  for (let tries = 0, confirmations = 0; !isResolved();) {
+    const result = await queryByKey(key);
+    const attempt = attempts.read(id);
+    if (!attempt) return;
+    if (!(result instanceof Problem) && !isFromEarlierAttempt(result)) return recordOrder(result, key, attempt);
+    const problem = result instanceof Problem ? result : new Problem(404, 'no_such_purchase');
+    confirmations = problem.retryable ? 0 : confirmations + 1;
+    if (confirmations >= (attempt.unanswered ? NO_ORDER_CONFIRMATIONS : 1)) return attempts.reject(id, rejectionFor(attempt, problem));
+    await pause(problem.retryable ? backoffMs(problem, tries++) : POLL_MS, isResolved);
   }
 }
 
-// A bank says no after the order was accepted, when its shopper may be anywhere. Single questions, as a
-// browser has few connections to one shop; ever fewer, as a review takes days.
-export async function awaitEnd(id: string, stop: AbortSignal): Promise<void> {
+// Polls an accepted order and passes each state to settleOrder(), until `stop` is aborted or a
+// request fails permanently. A card can be declined after acceptance, when the shopper may be on
+// any page. Uses short requests because browsers limit connections per origin, and backs off
+// because a review can take days.
+export async function pollOrder(id: string, stop: AbortSignal): Promise<void> {
   for (let tries = 0; !stop.aborted; tries++) {
-    const answer = await ask<Order>(`/v1/orders/${id}`, { signal: stop }).catch(problemOf);
-    if (!(answer instanceof Problem)) settle(answer.body);
-    else if (!answer.retryable) return;
-    await pause(Math.min(LOOK_MAX_MS, LOOK_MS * 1.3 ** tries), () => stop.aborted);
+    const result = await apiRequest<Order>(`/v1/orders/${id}`, { signal: stop }).catch(toProblem);
+    if (!(result instanceof Problem)) settleOrder(result.body);
+    else if (!result.retryable) return;
+    await pause(Math.min(POLL_MAX_MS, POLL_MS * 1.3 ** tries), () => stop.aborted);
   }
 }

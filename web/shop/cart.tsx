@@ -1,21 +1,21 @@
-// The cart. A line that is taken out leaves a way back.
+// The cart page. Removing a line can be undone.
 import { useEffect, useRef, useState } from 'react';
 import { total, useLines } from './lines';
 import { cart, type Item, type Line as CartLine } from './storage';
-import { Cover, Title, bookUrl, money, sum } from './parts';
+import { Cover, Title, bookUrl, money, formatSum } from './parts';
 import { Link, useTitle } from '../shared/router';
 
-const change = (id: string, quantity: number) => cart.set(cart.items().map((item) => (item.book_id === id ? { ...item, quantity } : item)));
+const setQuantity = (id: string, quantity: number) => cart.set(cart.items().map((item) => (item.book_id === id ? { ...item, quantity } : item)));
 
 function Line({ line, onRemove, focus }: { line: CartLine; onRemove: () => void; focus: boolean }) {
   const { item, book, quantity, most, note } = line;
   const [typed, setTyped] = useState<string>();
-  const count = useRef<HTMLInputElement>(null);
-  useEffect(() => { if (focus) count.current?.focus(); }, [focus]);
+  const quantityInput = useRef<HTMLInputElement>(null);
+  useEffect(() => { if (focus) quantityInput.current?.focus(); }, [focus]);
   const title = book?.title ?? 'this book';
   const set = (wanted: number) => {
     setTyped(undefined);
-    if (Number.isInteger(wanted)) change(item.book_id, Math.max(1, Math.min(most, wanted)));
+    if (Number.isInteger(wanted)) setQuantity(item.book_id, Math.max(1, Math.min(most, wanted)));
   };
   return (
     <li className="line">
@@ -28,7 +28,7 @@ function Line({ line, onRemove, focus }: { line: CartLine; onRemove: () => void;
       {most > 0 ? (
         <div className="count-of-line">
           <button aria-label={`One copy less of ${title}`} aria-disabled={quantity === 1} onClick={() => set(quantity - 1)}>−</button>
-          <input ref={count} inputMode="numeric" maxLength={2} aria-label={`Copies of ${title}`} value={typed ?? quantity}
+          <input ref={quantityInput} inputMode="numeric" maxLength={2} aria-label={`Copies of ${title}`} value={typed ?? quantity}
             onChange={({ target }) => setTyped(target.value)} onBlur={() => typed !== undefined && set(parseInt(typed, 10))}
             onKeyDown={({ key }) => key === 'Enter' && typed !== undefined && set(parseInt(typed, 10))} />
           <button aria-label={`One copy more of ${title}`} aria-disabled={quantity === most} onClick={() => set(quantity + 1)}>+</button>
@@ -41,28 +41,29 @@ function Line({ line, onRemove, focus }: { line: CartLine; onRemove: () => void;
 }
 
 export function CartPage() {
-  const { lines, lost } = useLines();
-  const [gone, setGone] = useState<{ line: CartLine; before?: string }[]>([]);  // where it stood: before that book
-  const [back, setBack] = useState<string>();
+  const { lines, offline } = useLines();
+  // `before` is the id of the book on the following line.
+  const [removed, setRemoved] = useState<{ line: CartLine; before?: string }[]>([]);
+  const [restoredId, setRestoredId] = useState<string>();
   useTitle('Cart');
-  useEffect(() => { import('./checkout').catch(() => {}); }, []);  // it will be needed next
+  useEffect(() => { import('./checkout').catch(() => {}); }, []);  // Preload the next page.
 
-  const shown: { line: CartLine; out: boolean }[] = lines.map((line) => ({ line, out: false }));
-  for (const { line, before } of gone) {
-    const at = shown.findIndex((other) => other.line.item.book_id === before);
-    shown.splice(at < 0 ? shown.length : at, 0, { line, out: true });
+  const shown: { line: CartLine; isRemoved: boolean }[] = lines.map((line) => ({ line, isRemoved: false }));
+  for (const { line, before } of removed) {
+    const index = shown.findIndex((other) => other.line.item.book_id === before);
+    shown.splice(index < 0 ? shown.length : index, 0, { line, isRemoved: true });
   }
   const remove = (line: CartLine) => {
-    const at = shown.findIndex((other) => other.line === line);
-    setGone([{ line, before: shown[at + 1]?.line.item.book_id }, ...gone]);
+    const index = shown.findIndex((other) => other.line === line);
+    setRemoved([{ line, before: shown[index + 1]?.line.item.book_id }, ...removed]);
     cart.set(cart.items().filter((item) => item.book_id !== line.item.book_id));
   };
-  const putBack = (item: Item, before?: string) => {
+  const restore = (item: Item, before?: string) => {
     const items = cart.items().filter((other) => other.book_id !== item.book_id);
-    const at = items.findIndex((other) => other.book_id === before);
-    cart.set(at < 0 ? [...items, item] : [...items.slice(0, at), item, ...items.slice(at)]);
-    setGone(gone.filter((other) => other.line.item.book_id !== item.book_id));
-    setBack(item.book_id);
+    const index = items.findIndex((other) => other.book_id === before);
+    cart.set(index < 0 ? [...items, item] : [...items.slice(0, index), item, ...items.slice(index)]);
+    setRemoved(removed.filter((other) => other.line.item.book_id !== item.book_id));
+    setRestoredId(item.book_id);
   };
 
   const price = total(lines);
@@ -70,21 +71,21 @@ export function CartPage() {
     <main id="main" className="cart" tabIndex={-1}>
       <h1>Cart</h1>
       <div>
-        {lost && <p className="notice wait" role="status"><span>No answer from the shop just now.</span> Prices and copies are those from before.</p>}
-        <ul className="lines">{shown.map(({ line, out }) => (out ? (
+        {offline && <p className="notice wait" role="status"><span>We cannot reach the shop right now.</span> Prices and stock may be out of date.</p>}
+        <ul className="lines">{shown.map(({ line, isRemoved }) => (isRemoved ? (
           <li key={line.item.book_id} className="line gone">
-            <p>{line.book ? <Title {...line.book} /> : 'The book'} is out of your cart.{' '}
-              <button className="button text" autoFocus onClick={() => putBack(line.item, gone.find((other) => other.line === line)?.before)}>Put it back</button></p>
+            <p>{line.book ? <Title {...line.book} /> : 'The book'} was removed from your cart.{' '}
+              <button className="button text" autoFocus onClick={() => restore(line.item, removed.find((other) => other.line === line)?.before)}>Put it back</button></p>
           </li>
-        ) : <Line key={line.item.book_id} line={line} focus={back === line.item.book_id} onRemove={() => remove(line)} />))}</ul>
+        ) : <Line key={line.item.book_id} line={line} focus={restoredId === line.item.book_id} onRemove={() => remove(line)} />))}</ul>
       </div>
       {price.length > 0 && (
         <div className="sum">
-          <p className="total"><span>Total</span> <output className="number">{sum(price)}</output></p>
+          <p className="total"><span>Total</span> <output className="number">{formatSum(price)}</output></p>
           {new Set(price.map(({ currency }) => currency)).size > 1
-            ? <p className="state wait" role="status">An order is paid in one currency. Take the books of the other one out, and buy them after these.</p>
+            ? <p className="state wait" role="status">An order is paid in one currency. Remove the books in the other currency and order them separately.</p>
             : <Link className="button" href="/cart/checkout">Check out</Link>}
-          <p className="small soft">You need no account. This browser keeps your cart.</p>
+          <p className="small soft">No account needed. Your cart is saved in this browser.</p>
         </div>
       )}
       {lines.length === 0 && (

@@ -1,17 +1,17 @@
 // API requests that are authenticated with the customer token stored in this browser.
-import { Problem, ask, type Answer, type Question } from './api';
-import { kept } from './storage';
+import { Problem, apiRequest, type ApiResponse, type RequestOptions } from './api';
+import { store } from './storage';
 
 // Sends the request with the stored token, if any. If the server rejects the token, deletes it and
 // repeats the request anonymously.
-export async function askAsCustomer<T>(path: string, question: Question = {}): Promise<Answer<T>> {
-  const { token } = kept.read();
-  if (!token) return ask<T>(path, question);
+export async function customerRequest<T>(path: string, options: RequestOptions = {}): Promise<ApiResponse<T>> {
+  const { token } = store.read();
+  if (!token) return apiRequest<T>(path, options);
   try {
-    return await ask<T>(path, { ...question, headers: { ...question.headers, Authorization: `Bearer ${token}` } });
+    return await apiRequest<T>(path, { ...options, headers: { ...options.headers, Authorization: `Bearer ${token}` } });
   } catch (problem) {
     if (!(problem instanceof Problem && problem.code === 'customer_token_invalid')) throw problem;
-    kept.change((all) => ({ ...all, token: undefined }));
-    return ask<T>(path, question);
+    store.change((state) => ({ ...state, token: undefined }));
+    return apiRequest<T>(path, options);
   }
 }

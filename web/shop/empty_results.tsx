@@ -1,28 +1,28 @@
-// When there is nothing: what was near, which filter is in the way, where else to look.
+// The view for a search without results. It offers filters to remove, near matches or subjects.
 import { useEffect, useState } from 'react';
 import { readBooks, type BookPage } from './api';
-import { BookItem, Shelf } from './parts';
+import { BookItem, BookGrid } from './parts';
 import { Link } from '../shared/router';
-import { FILTERS, address, asked, filtersOf, type Asking } from './search_query';
+import { FILTERS, searchUrl, buildQuery, activeFilters, type QueryProps } from './search_query';
 
 const SUBJECTS_SHOWN = 14;
 
-// How many books there were without one of the filters.
-async function without(name: string, question: URLSearchParams) {
-  const other = asked(question, { [name]: '' });
-  const { items, total, next_cursor } = await readBooks(new URLSearchParams([...other, ['limit', '100']]));
+// Counts the books that the query matches without the filter `name`.
+async function countWithout(name: string, query: URLSearchParams) {
+  const widerQuery = buildQuery(query, { [name]: '' });
+  const { items, total, next_cursor } = await readBooks(new URLSearchParams([...widerQuery, ['limit', '100']]));
   const books = next_cursor ? total ?? items.length : items.length;
-  const said = books === 1 ? 'is 1' : `are ${books}${next_cursor && total === undefined ? ' and more' : ''}`;
-  return { name, value: question.get(name)!, other, books, said };
+  const countText = books === 1 ? 'is 1' : `are ${books}${next_cursor && total === undefined ? ' or more' : ''}`;
+  return { name, value: query.get(name)!, widerQuery, books, countText };
 }
 
-function Wider({ question, currency, wider }: Asking & { wider: Awaited<ReturnType<typeof without>>[] }) {
-  const q = question.get('q');
+function FilterHints({ query, currency, hints }: QueryProps & { hints: Awaited<ReturnType<typeof countWithout>>[] }) {
+  const q = query.get('q');
   return (
     <>
-      <h2>{q ? `Nothing for “${q}” with these filters.` : 'No book is all of that.'}</h2>
-      <ul>{wider.map(({ name, value, other, said }) => (
-        <li key={name}><Link same href={address(other)}>Without “{FILTERS[name].say(value, currency)}”</Link> there {said}.</li>
+      <h2>{q ? `Nothing for “${q}” with these filters.` : 'No books match these filters.'}</h2>
+      <ul>{hints.map(({ name, value, widerQuery, countText }) => (
+        <li key={name}><Link same href={searchUrl(widerQuery)}>Without “{FILTERS[name].format(value, currency)}”</Link> there {countText}.</li>
       ))}</ul>
     </>
   );
@@ -31,37 +31,37 @@ function Wider({ question, currency, wider }: Asking & { wider: Awaited<ReturnTy
 function Subjects() {
   const [subjects, setSubjects] = useState<string[]>([]);
   useEffect(() => {
-    let here = true;
+    let mounted = true;
     readBooks(new URLSearchParams({ limit: '1' }))
-      .then(({ counts }) => here && setSubjects(counts?.subject?.map(([subject]) => `${subject}`) ?? []), () => {});
-    return () => { here = false; };
+      .then(({ counts }) => mounted && setSubjects(counts?.subject?.map(([subject]) => `${subject}`) ?? []), () => {});
+    return () => { mounted = false; };
   }, []);
   return (
     <ul className="subjects">{subjects.slice(0, SUBJECTS_SHOWN).map((subject) => (
-      <li key={subject}><Link same href={address(new URLSearchParams({ subject }))}>{subject}</Link></li>
+      <li key={subject}><Link same href={searchUrl(new URLSearchParams({ subject }))}>{subject}</Link></li>
     ))}</ul>
   );
 }
 
-export function Nothing({ page, ...asking }: Asking & { page: BookPage }) {
-  const { question } = asking;
-  const [wider, setWider] = useState<Awaited<ReturnType<typeof without>>[]>();
+export function EmptyResults({ page, ...queryProps }: QueryProps & { page: BookPage }) {
+  const { query } = queryProps;
+  const [hints, setHints] = useState<Awaited<ReturnType<typeof countWithout>>[]>();
   useEffect(() => {
-    let here = true;
-    Promise.all(filtersOf(question).map((name) => without(name, question)))
-      .then((all) => here && setWider(all.filter(({ books }) => books > 0)), () => here && setWider([]));
-    return () => { here = false; };
-  }, [`${question}`]);
+    let mounted = true;
+    Promise.all(activeFilters(query).map((name) => countWithout(name, query)))
+      .then((all) => mounted && setHints(all.filter(({ books }) => books > 0)), () => mounted && setHints([]));
+    return () => { mounted = false; };
+  }, [`${query}`]);
 
-  if (!wider) return null;
-  if (wider.length) return <Wider {...asking} wider={wider} />;
-  const near = page.suggestions ?? [];
-  const q = question.get('q');
+  if (!hints) return null;
+  if (hints.length) return <FilterHints {...queryProps} hints={hints} />;
+  const nearMatches = page.suggestions ?? [];
+  const q = query.get('q');
   return (
     <>
-      <h2>{q ? `We have nothing for “${q}”.` : 'No book is all of that.'}</h2>
-      {near.length > 0
-        ? <><p>Did you mean one of these?</p><Shelf>{near.map(({ book }) => <BookItem key={book.id} book={book} />)}</Shelf></>
+      <h2>{q ? `We have nothing for “${q}”.` : 'No books match these filters.'}</h2>
+      {nearMatches.length > 0
+        ? <><p>Did you mean one of these?</p><BookGrid>{nearMatches.map(({ book }) => <BookItem key={book.id} book={book} />)}</BookGrid></>
         : <><p>A surname or one word of the title is often enough. Or look around:</p><Subjects /></>}
     </>
   );

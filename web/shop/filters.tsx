@@ -1,24 +1,26 @@
-// What narrows a search, and how many books that leaves.
+// The search filters, with the number of matching books for each value.
 import { useEffect, useRef, useState } from 'react';
 import type { BookPage } from './api';
 import { Link } from '../shared/router';
-import { FILTERS, address, asked, filtersOf, type Asking } from './search_query';
+import { FILTERS, searchUrl, buildQuery, activeFilters, type QueryProps } from './search_query';
 
-function Filter({ name, page, question, currency }: Asking & { name: string; page: BookPage }) {
-  const pressed = useRef<string>();  // a link that moves to the first ones keeps the focus
-  const current = question.get(name);
+function Filter({ name, page, query, currency }: QueryProps & { name: string; page: BookPage }) {
+  // Restores the focus if the clicked link moves out of the "more" list.
+  const clickedValue = useRef<string>();
+  const current = query.get(name);
   const books = page.total ?? page.items.length;
   const shown = (page.counts?.[name] ?? []).map(([value, count]) => [`${value}`, count] as const)
-    .filter(([value, count]) => value === current || (count > 0 && count < books));  // one that would change nothing is not offered
+    // Hide values that match all books or none.
+    .filter(([value, count]) => value === current || (count > 0 && count < books));
   if (!shown.length) return null;
   const first = shown.filter(([value], i) => i < 7 || value === current);
   const rest = shown.filter((entry) => !first.includes(entry));
   const entry = ([value, count]: readonly [string, number]) => (
     <li key={value}>
-      <Link same href={address(asked(question, { [name]: value === current ? '' : value }))} aria-current={value === current || undefined}
-        ref={(link) => { if (pressed.current === value && document.activeElement === document.body) link?.focus(); }}
-        onClick={() => { pressed.current = value; }}>
-        {FILTERS[name].say(value, currency)} <span className="number soft">{count}</span>
+      <Link same href={searchUrl(buildQuery(query, { [name]: value === current ? '' : value }))} aria-current={value === current || undefined}
+        ref={(link) => { if (clickedValue.current === value && document.activeElement === document.body) link?.focus(); }}
+        onClick={() => { clickedValue.current = value; }}>
+        {FILTERS[name].format(value, currency)} <span className="number soft">{count}</span>
       </Link>
     </li>
   );
@@ -31,33 +33,33 @@ function Filter({ name, page, question, currency }: Asking & { name: string; pag
   );
 }
 
-// Open where there is room for it.
+// Returns true if the viewport is wide enough to show the filters expanded.
 function useWide() {
   const [wide, setWide] = useState(() => matchMedia('(min-width: 60rem)').matches);
   useEffect(() => {
-    const room = matchMedia('(min-width: 60rem)');
-    const follow = () => setWide(room.matches);
-    room.addEventListener('change', follow);
-    return () => room.removeEventListener('change', follow);
+    const mediaQuery = matchMedia('(min-width: 60rem)');
+    const onChange = () => setWide(mediaQuery.matches);
+    mediaQuery.addEventListener('change', onChange);
+    return () => mediaQuery.removeEventListener('change', onChange);
   }, []);
   return wide;
 }
 
-export function Filters({ page, ...asking }: Asking & { page?: BookPage }) {
+export function Filters({ page, ...queryProps }: QueryProps & { page?: BookPage }) {
   const wide = useWide();
   return (
     <details className="filters" open={wide}>
       <summary>Filters</summary>
-      <nav aria-label="Filters">{page && Object.keys(FILTERS).map((name) => <Filter key={name} name={name} page={page} {...asking} />)}</nav>
+      <nav aria-label="Filters">{page && Object.keys(FILTERS).map((name) => <Filter key={name} name={name} page={page} {...queryProps} />)}</nav>
     </details>
   );
 }
 
-// Those that are set, each with the way to be rid of it.
-export const Chosen = ({ question, currency }: Asking) => (
-  <span>{filtersOf(question).map((name) => (
-    <Link key={name} same className="chosen" href={address(asked(question, { [name]: '' }))}>
-      {FILTERS[name].say(question.get(name)!, currency)}<span className="unseen">: remove</span>
+// The active filters, each as a link that removes it.
+export const ActiveFilters = ({ query, currency }: QueryProps) => (
+  <span>{activeFilters(query).map((name) => (
+    <Link key={name} same className="chosen" href={searchUrl(buildQuery(query, { [name]: '' }))}>
+      {FILTERS[name].format(query.get(name)!, currency)}<span className="visually-hidden">: remove</span>
     </Link>
   ))}</span>
 );

@@ -1,99 +1,103 @@
-// An order as it changes: by the server's events, or by asking again and again where there are none.
+// Live updates for the order page: server-sent events, with long polling as the fallback.
 import { useEffect, useState } from 'react';
-import { Problem, ask, type Order, type Status } from './api';
+import { Problem, apiRequest, type Order, type Status } from './api';
 
-const WAIT_S = 25;
+const LONG_POLL_SECONDS = 25;
 const RETRY_MS = 2000;
-const PATIENCE_MS = 2000;
-const ENDS: Status[] = ['completed', 'failed', 'rejected', 'canceled'];
-export const over = ({ status }: Order) => ENDS.includes(status);
+const OFFLINE_DELAY_MS = 2000;
+const TERMINAL_STATUSES: Status[] = ['completed', 'failed', 'rejected', 'canceled'];
+export const isTerminal = ({ status }: Order) => TERMINAL_STATUSES.includes(status);
 
-interface Heard { order: (order: Order) => void; here: () => void; lost: () => void; none: () => void }
+interface OrderListener { onOrder: (order: Order) => void; onConnected: () => void; onDisconnected: () => void; onNotFound: () => void }
 
-// Long polling: the answer comes when the order has changed.
-function poll(id: string, heard: Heard): () => void {
-  const gone = new AbortController();
-  let later = 0;
+// Long-polls the order until it reaches a terminal state. Returns a function that stops polling.
+function poll(id: string, listener: OrderListener): () => void {
+  const controller = new AbortController();
+  let retryTimer = 0;
   let etag: string | null = null;
-  const turn = async () => {
+  const pollOnce = async () => {
     try {
-      const answer = await ask<Order>(`/v1/orders/${id}`, { headers: etag ? { 'If-None-Match': etag } : {}, waitS: etag ? WAIT_S : 0, signal: gone.signal });
-      etag = answer.etag ?? etag;
-      heard.here();
-      if (answer.body) heard.order(answer.body);
-      if (!(answer.body && over(answer.body))) later = window.setTimeout(turn, 100);
-    } catch (reason) {
-      if (gone.signal.aborted) return;
-      if (reason instanceof Problem && reason.status < 500 && reason.status !== 429) return heard.none();
-      heard.lost();
-      later = window.setTimeout(turn, RETRY_MS);
+      const response = await apiRequest<Order>(`/v1/orders/${id}`, { headers: etag ? { 'If-None-Match': etag } : {}, waitSeconds: etag ? LONG_POLL_SECONDS : 0, signal: controller.signal });
+      etag = response.etag ?? etag;
+      listener.onConnected();
+      if (response.body) listener.onOrder(response.body);
+      if (!(response.body && isTerminal(response.body))) retryTimer = window.setTimeout(pollOnce, 100);
+    } catch (error) {
+      if (controller.signal.aborted) return;
+      if (error instanceof Problem && error.status < 500 && error.status !== 429) return listener.onNotFound();
+      listener.onDisconnected();
+      retryTimer = window.setTimeout(pollOnce, RETRY_MS);
     }
   };
-  turn();
+  pollOnce();
   return () => {
-    gone.abort();
-    clearTimeout(later);
+    controller.abort();
+    clearTimeout(retryTimer);
   };
 }
 
-// The browser connects again by itself when the stream breaks; one that it gives up was never there.
-function listen(id: string, heard: Heard): () => void {
+// Subscribes to the order's events and returns a function that unsubscribes. EventSource reconnects
+// by itself after a dropped connection. If it gives up, this falls back to long polling.
+function listen(id: string, listener: OrderListener): () => void {
   const events = new EventSource(`/v1/orders/${id}/events`);
   let stop = () => events.close();
-  events.onopen = heard.here;
+  events.onopen = listener.onConnected;
   events.onmessage = ({ data }) => {
     const order: Order = JSON.parse(data);
-    heard.order(order);
-    if (over(order)) events.close();
+    listener.onOrder(order);
+    if (isTerminal(order)) events.close();
   };
   events.onerror = () => {
-    if (events.readyState === EventSource.CLOSED) stop = poll(id, heard);
-    else heard.lost();
+    if (events.readyState === EventSource.CLOSED) stop = poll(id, listener);
+    else listener.onDisconnected();
   };
   return () => stop();
 }
 
-// `lost`: there has been no connection for a while. One that comes back at once is nobody's business.
+// Tracks an order. `order` is undefined while loading and 'not_found' if the server rejects the id.
+// `offline` is true after OFFLINE_DELAY_MS without a connection. `applyOrder` applies a state from
+// another response unless it is older than the current one.
 export function useOrder(id: string) {
-  const [order, setOrder] = useState<Order | 'none'>();
-  const [lost, setLost] = useState(false);
-  const hear = (next: Order) => {
-    setOrder((before) => (typeof before === 'object' && before.version > next.version ? before : next));
+  const [order, setOrder] = useState<Order | 'not_found'>();
+  const [offline, setOffline] = useState(false);
+  const applyOrder = (next: Order) => {
+    setOrder((previous) => (typeof previous === 'object' && previous.version > next.version ? previous : next));
   };
-  // Only while somebody looks: a browser has few connections to one shop, and other tabs need them.
+  // Connect only while the tab is visible, because browsers limit connections per origin.
   useEffect(() => {
     let ended = false;
-    let seen = false;  // before that an open connection proves nothing, and the page is empty
+    // Until the first order arrives, the page is empty and counts as disconnected.
+    let received = false;
     let stop = () => {};
-    let patience = 0;
-    const heard: Heard = {
-      here: () => {
-        if (!seen) return;
-        clearTimeout(patience);
-        patience = 0;
-        setLost(false);
+    let offlineTimer = 0;
+    const listener: OrderListener = {
+      onConnected: () => {
+        if (!received) return;
+        clearTimeout(offlineTimer);
+        offlineTimer = 0;
+        setOffline(false);
       },
-      order: (next) => {
-        ended = over(next);
-        seen = true;
-        heard.here();
-        hear(next);
+      onOrder: (next) => {
+        ended = isTerminal(next);
+        received = true;
+        listener.onConnected();
+        applyOrder(next);
       },
-      lost: () => { patience ||= window.setTimeout(() => setLost(true), PATIENCE_MS); },
-      none: () => setOrder('none'),
+      onDisconnected: () => { offlineTimer ||= window.setTimeout(() => setOffline(true), OFFLINE_DELAY_MS); },
+      onNotFound: () => setOrder('not_found'),
     };
-    const look = () => {
+    const reconnect = () => {
       stop();
-      stop = document.hidden || ended ? () => {} : listen(id, heard);
-      if (!seen && !document.hidden) heard.lost();
+      stop = document.hidden || ended ? () => {} : listen(id, listener);
+      if (!received && !document.hidden) listener.onDisconnected();
     };
-    look();
-    document.addEventListener('visibilitychange', look);
+    reconnect();
+    document.addEventListener('visibilitychange', reconnect);
     return () => {
-      document.removeEventListener('visibilitychange', look);
-      clearTimeout(patience);
+      document.removeEventListener('visibilitychange', reconnect);
+      clearTimeout(offlineTimer);
       stop();
     };
   }, [id]);
-  return { order, lost, hear };
+  return { order, offline, applyOrder };
 }

@@ -1,59 +1,63 @@
-// The cart as it can be bought now: today's prices, and no more copies than there are.
+// Combines the cart's items with current prices and stock, for the cart and checkout pages.
 import { useEffect, useState } from 'react';
-import { Problem, readBook, seenBook, type Book, type Money } from './api';
-import { cart, useKept, type Item, type Line } from './storage';
+import { Problem, readBook, cachedBook, type Book, type Money } from './api';
+import { cart, useStore, type Item, type Line } from './storage';
 import { money } from './parts';
 
+// Returns the total of each line that can be ordered.
 export const total = (lines: Line[]): Money[] => lines.flatMap(({ book, quantity }) => (
   book && quantity > 0 ? [{ currency: book.price.currency, minor: book.price.minor * quantity }] : []));
 
+// Returns a note for the shopper if the stock is too low or the price has changed.
 function noteOf({ quantity, price }: Item, book: Book): string | undefined {
   const { available } = book;
-  if (available === 0) return 'Sold out since you put it in. The others can be bought.';
+  if (available === 0) return 'Sold out since you added it. You can still buy the other books.';
   if (available !== undefined && available < quantity) return `Only ${available} left, so we changed ${quantity} to ${available}.`;
-  const more = price?.currency === book.price.currency ? book.price.minor - price.minor : 0;
-  if (!more) return undefined;
-  return `Costs ${money({ ...book.price, minor: Math.abs(more) })} ${more > 0 ? 'more' : 'less'} than when you put it in.`;
+  const difference = price?.currency === book.price.currency ? book.price.minor - price.minor : 0;
+  if (!difference) return undefined;
+  return `Costs ${money({ ...book.price, minor: Math.abs(difference) })} ${difference > 0 ? 'more' : 'less'} than when you added it.`;
 }
 
-export type Gone = 'gone' | undefined;
+// 'removed' if the book is no longer in the catalogue, undefined while it is loading.
+export type MissingBook = 'removed' | undefined;
 
-export function lineOf(item: Item, book: Book | Gone): Line {
-  if (book === 'gone') return { item, quantity: 0, most: 0, note: 'We no longer sell it.' };
+export function lineOf(item: Item, book: Book | MissingBook): Line {
+  if (book === 'removed') return { item, quantity: 0, most: 0, note: 'We no longer sell it.' };
   if (!book) return { item, quantity: item.quantity, most: cart.max };
   const most = Math.min(cart.max, book.available ?? cart.max);
   return { item, book, quantity: Math.min(item.quantity, most), most, note: noteOf(item, book) };
 }
 
-// `ready` once every book has been looked up; `renew` looks them up again.
+// Returns the cart's lines and retries failed lookups. `ready` is true once every book has been
+// fetched, `offline` is true while fetching fails, and `refresh` fetches the books again.
 export function useLines() {
-  const items = useKept().cart?.items ?? [];
-  const [books, setBooks] = useState<Record<string, Book | Gone>>({});
-  const [turn, setTurn] = useState(0);
-  const [lost, setLost] = useState(false);
+  const items = useStore().cart?.items ?? [];
+  const [books, setBooks] = useState<Record<string, Book | MissingBook>>({});
+  const [refreshCount, setRefreshCount] = useState(0);
+  const [offline, setOffline] = useState(false);
   const ids = items.map((item) => item.book_id).join();
   useEffect(() => {
-    let here = true;
-    let later = 0;
-    const gone = (reason: unknown): Gone => {
-      if (reason instanceof Problem && reason.status < 500) return 'gone';
-      throw reason;
+    let mounted = true;
+    let retryTimer = 0;
+    const onError = (error: unknown): MissingBook => {
+      if (error instanceof Problem && error.status < 500) return 'removed';
+      throw error;
     };
-    const read = () => Promise.all(items.map(async ({ book_id }) => [book_id, await readBook(book_id).catch(gone)] as const)).then((all) => {
-      if (!here) return;
-      setBooks((before) => ({ ...before, ...Object.fromEntries(all) }));
-      setLost(false);
+    const read = () => Promise.all(items.map(async ({ book_id }) => [book_id, await readBook(book_id).catch(onError)] as const)).then((all) => {
+      if (!mounted) return;
+      setBooks((previous) => ({ ...previous, ...Object.fromEntries(all) }));
+      setOffline(false);
     }, () => {
-      if (!here) return;
-      setLost(true);
-      later = window.setTimeout(read, 3000);
+      if (!mounted) return;
+      setOffline(true);
+      retryTimer = window.setTimeout(read, 3000);
     });
     read();
     return () => {
-      here = false;
-      clearTimeout(later);
+      mounted = false;
+      clearTimeout(retryTimer);
     };
-  }, [ids, turn]);
-  const lines = items.map((item) => lineOf(item, books[item.book_id] ?? seenBook(item.book_id)));
-  return { lines, lost, ready: items.every((item) => books[item.book_id]), renew: () => setTurn(turn + 1) };
+  }, [ids, refreshCount]);
+  const lines = items.map((item) => lineOf(item, books[item.book_id] ?? cachedBook(item.book_id)));
+  return { lines, offline, ready: items.every((item) => books[item.book_id]), refresh: () => setRefreshCount(refreshCount + 1) };
 }

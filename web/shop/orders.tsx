@@ -1,51 +1,52 @@
-// "My orders": what this browser's customer has bought, the newest first.
+// The order history of this browser's customer, newest first.
 import { useEffect, useState } from 'react';
-import { Problem, ask, readBook, type Order, type Status } from './api';
-import { askAsCustomer } from './customer';
-import { kept, useKept } from './storage';
+import { Problem, apiRequest, readBook, type Order, type Status } from './api';
+import { customerRequest } from './customer';
+import { store, useStore } from './storage';
 import { LOCALE } from '../shared/locale';
 import { Covers, money } from './parts';
 import { Link, useTitle } from '../shared/router';
 
-const PAGE = 10;
+const PAGE_SIZE = 10;
 
-// An order's state as one or two words, with its tone.
-const STATES: Record<Status, [string, string]> = {
+// Label and CSS tone class by order status.
+const STATUS_LABELS: Record<Status, [string, string]> = {
   received: ['On its way to us', ''],
   submitting: ['On its way to us', ''],
   accepted: ['Ordered', ''],
   executing: ['Being set aside', ''],
   completed: ['Ready to go out', 'good'],
-  in_review: ['Being looked at', 'wait'],
-  needs_attention: ['Waits for one of us', 'wait'],
-  failed: ['Did not work out', 'bad'],
-  rejected: ['Not taken', 'bad'],
+  in_review: ['In review', 'wait'],
+  needs_attention: ['Being checked', 'wait'],
+  failed: ['Failed', 'bad'],
+  rejected: ['Not accepted', 'bad'],
   canceled: ['Cancelled', 'over'],
 };
 
 interface Page { items: Order[]; next_cursor: string | null }
 
-// By the customer's token; where the server keeps no such list, by what this browser has ordered.
-async function read(cursor: string | null): Promise<Page> {
-  const { token, placed } = kept.read();
+// Fetches one page of orders by customer token. Without a token, or if the server rejects the
+// request, falls back to the order ids stored in this browser; the cursor is then a numeric offset.
+async function readOrders(cursor: string | null): Promise<Page> {
+  const { token, placed } = store.read();
   if (token && !/^\d+$/.test(cursor ?? '')) {
     try {
-      const { body } = await askAsCustomer<Page>(`/v1/customers/me/orders?${new URLSearchParams({ limit: `${PAGE}`, ...cursor && { cursor } })}`);
+      const { body } = await customerRequest<Page>(`/v1/customers/me/orders?${new URLSearchParams({ limit: `${PAGE_SIZE}`, ...cursor && { cursor } })}`);
       return body;
-    } catch (reason) {
-      if (!(reason instanceof Problem && reason.status < 500)) throw reason;
+    } catch (error) {
+      if (!(error instanceof Problem && error.status < 500)) throw error;
     }
   }
   const from = Number(cursor ?? 0);
-  const none = (reason: unknown) => {
-    if (reason instanceof Problem && reason.status < 500) return undefined;
-    throw reason;
+  const ignoreClientError = (error: unknown) => {
+    if (error instanceof Problem && error.status < 500) return undefined;
+    throw error;
   };
-  const orders = await Promise.all(placed.slice(from, from + PAGE).map(({ id }) => ask<Order>(`/v1/orders/${id}`).then(({ body }) => body, none)));
-  return { items: orders.flatMap((order) => order ?? []), next_cursor: placed.length > from + PAGE ? `${from + PAGE}` : null };
+  const orders = await Promise.all(placed.slice(from, from + PAGE_SIZE).map(({ id }) => apiRequest<Order>(`/v1/orders/${id}`).then(({ body }) => body, ignoreClientError)));
+  return { items: orders.flatMap((order) => order ?? []), next_cursor: placed.length > from + PAGE_SIZE ? `${from + PAGE_SIZE}` : null };
 }
 
-const date = (text: string) => new Date(text).toLocaleDateString(LOCALE, { day: 'numeric', month: 'long', year: 'numeric' });
+const formatDate = (text: string) => new Date(text).toLocaleDateString(LOCALE, { day: 'numeric', month: 'long', year: 'numeric' });
 
 function Entry({ order }: { order: Order }) {
   const { id, created_at, status, totals, lines } = order;
@@ -53,15 +54,15 @@ function Entry({ order }: { order: Order }) {
   useEffect(() => {
     Promise.all(lines.slice(0, 4).map(({ book_id }) => readBook(book_id).then((book) => book.authors, () => []))).then(setAuthors);
   }, [id]);
-  const [word, tone] = STATES[status];
+  const [label, tone] = STATUS_LABELS[status];
   return (
     <li>
       {authors ? <Covers books={lines.slice(0, 4).map(({ book_id, title }, i) => ({ id: book_id, title, authors: authors[i] }))} /> : <div className="standing" />}
       <div>
-        <h2><Link href={`/orders/${id}`}>{date(created_at)}</Link></h2>
+        <h2><Link href={`/orders/${id}`}>{formatDate(created_at)}</Link></h2>
         <p className="small">{lines.map(({ title }, i) => [i > 0 && ', ', <bdi key={title}>{title}</bdi>])}</p>
       </div>
-      <p className={`state ${tone}`}>{word}</p>
+      <p className={`state ${tone}`}>{label}</p>
       <p className="number">{money(totals.grand)}</p>
     </li>
   );
@@ -69,31 +70,31 @@ function Entry({ order }: { order: Order }) {
 
 export function Orders() {
   const [page, setPage] = useState<Page>();
-  const [lost, setLost] = useState(false);
-  const { cart, placed } = useKept();
+  const [offline, setOffline] = useState(false);
+  const { cart, placed } = useStore();
   useTitle('Orders');
-  const more = (before: Page) => read(before.next_cursor).then((next) => {
-    setPage({ ...next, items: [...before.items, ...next.items] });
-    setLost(false);
+  const loadMore = (previous: Page) => readOrders(previous.next_cursor).then((next) => {
+    setPage({ ...next, items: [...previous.items, ...next.items] });
+    setOffline(false);
   });
   useEffect(() => {
-    let later = 0;
-    const first = () => more({ items: [], next_cursor: null }).catch(() => {
-      setLost(true);
-      later = window.setTimeout(first, 3000);
+    let retryTimer = 0;
+    const loadFirstPage = () => loadMore({ items: [], next_cursor: null }).catch(() => {
+      setOffline(true);
+      retryTimer = window.setTimeout(loadFirstPage, 3000);
     });
-    first();
-    return () => clearTimeout(later);
+    loadFirstPage();
+    return () => clearTimeout(retryTimer);
   }, [placed[0]?.id, placed.filter(({ items }) => items).length]);
   return (
     <main id="main" className="orders" tabIndex={-1} aria-busy={!page}>
       <h1>Orders</h1>
-      {lost && <p className="notice wait" role="status"><span>No answer from the shop just now.</span> Your orders go on without this page.</p>}
+      {offline && <p className="notice wait" role="status"><span>We cannot reach the shop right now.</span> This does not affect your orders.</p>}
       {page && page.items.length > 0 && <ul>{page.items.map((order) => <Entry key={order.id} order={order} />)}</ul>}
-      {page?.next_cursor && <button className="button second" onClick={() => more(page).catch(() => setLost(true))}>Show older ones</button>}
+      {page?.next_cursor && <button className="button second" onClick={() => loadMore(page).catch(() => setOffline(true))}>Show older ones</button>}
       {page && !page.items.length && !cart?.press && (
         <div className="empty">
-          <p>You have not ordered in this browser, or not for 30 days. The link of an order still shows how it stands.</p>
+          <p>You have not ordered from this browser in the last 30 days. The link to an older order still shows its status.</p>
           <Link className="button" href="/">Find a book</Link>
         </div>
       )}

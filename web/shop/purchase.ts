@@ -1,119 +1,128 @@
-// What happens between the button and the order, as the page shows it.
+// React hooks that connect the checkout form to the submit attempt and select the notice to show.
 import { useEffect, useLayoutEffect, useRef, useState, type RefObject } from 'react';
 import type { FieldError } from './api';
-import { buy, isSending, newLease } from './buying';
+import { runAttempt, isSending, newLease } from './buying';
 import type { Form } from './form';
-import { cart, kept, press, useKept, type Press, type Refusal } from './storage';
+import { cart, store, attempts, useStore, type SubmitAttempt, type Rejection } from './storage';
 import type { useLines } from './lines';
-import { go } from '../shared/router';
+import { navigate } from '../shared/router';
 import { fieldsNotice, notice, type Notice } from './problems';
-import { fieldOf, foundHere, request, sentences, whereTo, withCard } from './request';
+import { fieldOf, validateLocally, buildRequest, fieldMessages, recipientLines, withCardErrors } from './request';
 
-export interface Said extends Notice {
-  details?: string[];  // the server's own words about what no field stands for
-  fields?: number;     // so many needed another look
+export interface FormNotice extends Notice {
+  details?: string[];  // The server's messages for errors that belong to no form field.
+  fields?: number;  // Number of invalid fields at the time of the rejection.
 }
 
-const SLOW_MS = 3000;  // without any answer, before the page says so
+const SLOW_MS = 3000;  // Time without a response before the "slow" notice appears.
 
-const ofBank = ({ code }: FieldError) => code === 'card_declined' || code === 'processing_error';
+const isDecline = ({ code }: FieldError) => code === 'card_declined' || code === 'processing_error';
 
-function saidOf({ code, errors, orderId }: Refusal, elsewhere: FieldError[], fields: number): Said {
-  const books = code === 'validation_failed' && elsewhere.some(({ pointer }) => pointer.startsWith('/items'));
+function rejectionNotice({ code, errors, orderId }: Rejection, otherErrors: FieldError[], fields: number): FormNotice {
+  const cartInvalid = code === 'validation_failed' && otherErrors.some(({ pointer }) => pointer.startsWith('/items'));
   return {
-    ...fields > 0 && !errors.some(ofBank) ? { ...fieldsNotice(fields), fields } : notice(books ? 'books' : code),
+    ...fields > 0 && !errors.some(isDecline) ? { ...fieldsNotice(fields), fields } : notice(cartInvalid ? 'books' : code),
     ...code === 'key_reused' && orderId && { link: ['See the order', `/orders/${orderId}`] },
-    details: code === 'total_mismatch' ? [] : elsewhere.flatMap(({ detail }) => detail ?? []),
+    details: code === 'total_mismatch' ? [] : otherErrors.flatMap(({ detail }) => detail ?? []),
   };
 }
 
 type FormElement = RefObject<HTMLFormElement>;
 
-// A refusal as the form shows it: a sentence at each field, and one above the button.
-function useRefusal(element: FormElement, form: Form, renew: () => void) {
-  const [said, setSaid] = useState<Said>();
+// Shows a rejection in the form: a message at each invalid field and a notice above the button.
+function useRejection(element: FormElement, form: Form, refresh: () => void) {
+  const [currentNotice, setCurrentNotice] = useState<FormNotice>();
 
-  function refused({ errors, ...rest }: Refusal) {
-    const refusal: Refusal = { ...rest, errors: withCard(errors, form.values) };
+  function showRejection({ errors, ...rest }: Rejection) {
+    const rejection: Rejection = { ...rest, errors: withCardErrors(errors, form.values) };
     const hasField = ({ pointer }: FieldError) => Boolean(element.current?.elements.namedItem(fieldOf(pointer, form.values)));
-    const elsewhere = refusal.errors.filter((error) => error.pointer && !hasField(error));
-    const wrong = sentences(refusal.errors.filter(hasField), form.values);
-    if (elsewhere.length) renew();  // prices and copies are no longer what they were
-    if (refusal.code === 'too_many_tries') cart.beginAgain();
-    form.setWrong(wrong);
-    setSaid(saidOf(refusal, elsewhere, Object.keys(wrong).length));
+    const otherErrors = rejection.errors.filter((error) => error.pointer && !hasField(error));
+    const fieldErrors = fieldMessages(rejection.errors.filter(hasField), form.values);
+    if (otherErrors.length) refresh();  // Prices or stock may have changed.
+    if (rejection.code === 'too_many_tries') cart.renewKey();
+    form.setFieldErrors(fieldErrors);
+    setCurrentNotice(rejectionNotice(rejection, otherErrors, Object.keys(fieldErrors).length));
   }
 
-  // The first wrong field gets the focus; without one, the sentence that says what happened.
+  // Focus the first invalid field, or the notice if there is none.
   useEffect(() => {
-    if (said) element.current?.querySelector<HTMLElement>('[aria-invalid], .notice')?.focus();
-  }, [said]);
+    if (currentNotice) element.current?.querySelector<HTMLElement>('[aria-invalid], .notice')?.focus();
+  }, [currentNotice]);
 
-  return { said, refused, forgive: () => setSaid(undefined) };
+  return { currentNotice, showRejection, clearNotice: () => setCurrentNotice(undefined) };
 }
 
-// The last press of this page's button, and the code of the last answer to it. It ends with the page.
-function useOwnPress() {
-  const [own, setOwn] = useState<{ id: string; heard?: string }>();
+// Tracks the last attempt started from this page and its latest problem code. Unmounting stops the
+// attempt.
+function useOwnAttempt() {
+  const [own, setOwn] = useState<{ id: string; lastCode?: string }>();
   useEffect(() => {
     if (!own) return undefined;
-    const slow = setTimeout(() => setOwn((now) => now && { heard: 'slow', ...now }), SLOW_MS);
+    const slowTimer = setTimeout(() => setOwn((current) => current && { lastCode: 'slow', ...current }), SLOW_MS);
     return () => {
-      clearTimeout(slow);
-      press.stop(own.id, 'left');
+      clearTimeout(slowTimer);
+      attempts.stop(own.id, 'left');
     };
   }, [own?.id]);
 
-  function begin(key: string, { values }: Form, lines: Press['lines']) {
-    const begun = press.begin({ lines, to: whereTo(values), leaseUntil: newLease() });
-    const { id } = begun;
+  function begin(key: string, { values }: Form, lines: SubmitAttempt['lines']) {
+    const attempt = attempts.begin({ lines, to: recipientLines(values), leaseUntil: newLease() });
+    const { id } = attempt;
     setOwn({ id });
-    buy(key, begun, request(values, lines), (heard) => setOwn((now) => (now?.id === id ? { id, heard } : now)));
+    runAttempt(key, attempt, buildRequest(values, lines), (lastCode) => setOwn((current) => (current?.id === id ? { id, lastCode } : current)));
   }
   return { ...own, begin };
 }
 
-// What was wrong with another page's form says nothing of the fields of this one.
-const withoutFields = ({ code, ...rest }: Refusal): Refusal => ({ ...rest, code: code === 'validation_failed' ? 'other_form' : code, errors: [] });
+// Drops the field errors of an attempt made from another page, whose form had other values.
+const withoutFields = ({ code, ...rest }: Rejection): Rejection => ({ ...rest, code: code === 'validation_failed' ? 'other_form' : code, errors: [] });
 
-function waitingFor(now: Press, own: { id?: string; heard?: string }): Said | undefined {
-  if (!isSending(now)) return notice('looking');
-  if (now.id !== own.id) return notice('other_tab');
-  return own.heard ? notice(own.heard) : undefined;
+// Returns the notice for an unresolved attempt, or undefined if there is nothing to report yet.
+function pendingNotice(attempt: SubmitAttempt, own: { id?: string; lastCode?: string }): FormNotice | undefined {
+  if (!isSending(attempt)) return notice('checking');
+  if (attempt.id !== own.id) return notice('other_tab');
+  return own.lastCode ? notice(own.lastCode) : undefined;
 }
 
-export function usePurchase(element: FormElement, form: Form, { lines, ready, renew }: ReturnType<typeof useLines>) {
-  const { cart: purchase, placed } = useKept();
-  const { press: underWay, untold } = purchase ?? {};
-  const { said, refused, forgive } = useRefusal(element, form, renew);
-  const own = useOwnPress();
-  const found = purchase ? undefined : placed.find(({ unseen }) => unseen);  // while this page was being loaded
-  const [cameToWait] = useState(Boolean(underWay ?? found));
-  const key = useRef((purchase ?? found)?.key);  // outlives the cart, to find its order
-  if (underWay) key.current = purchase?.key;
+// Drives the checkout page and navigates to the order once it is placed. Returns:
+// - `attempt`: the unresolved attempt of any tab; `isOwnAttempt` if this page started it.
+// - `bought`: the order placed for this cart; `earlier` if an earlier request created it.
+// - `currentNotice`: the notice to show, if any.
+// - `submit`, and `stop` while the attempt can be stopped.
+export function usePurchase(element: FormElement, form: Form, { lines, ready, refresh }: ReturnType<typeof useLines>) {
+  const { cart: storedCart, placed } = useStore();
+  const { press: attempt, untold } = storedCart ?? {};
+  const { currentNotice, showRejection, clearNotice } = useRejection(element, form, refresh);
+  const own = useOwnAttempt();
+  // Placed while this page was loading.
+  const unseenOrder = storedCart ? undefined : placed.find(({ unseen }) => unseen);
+  const [pendingAtMount] = useState(Boolean(attempt ?? unseenOrder));
+  const key = useRef((storedCart ?? unseenOrder)?.key);  // Identifies the order after the cart is deleted.
+  if (attempt) key.current = storedCart?.key;
   const bought = placed.find((order) => key.current && order.key === key.current);
-  const earlier = own.heard === 'key_reused';
-  const goesOn = bought !== undefined && !earlier && (cameToWait || own.id !== undefined);
+  const earlier = own.lastCode === 'key_reused';
+  const shouldRedirect = bought !== undefined && !earlier && (pendingAtMount || own.id !== undefined);
 
-  useLayoutEffect(() => { if (goesOn) go(`/orders/${bought.id}`, { replace: true }); }, [goesOn]);
-  useEffect(() => { if (underWay) forgive(); }, [underWay?.id]);
-  useLayoutEffect(() => { if (untold) refused(untold.press === own.id ? untold : withoutFields(untold)); }, [untold?.press]);
-  useEffect(() => cart.told, []);
+  useLayoutEffect(() => { if (shouldRedirect) navigate(`/orders/${bought.id}`, { replace: true }); }, [shouldRedirect]);
+  useEffect(() => { if (attempt) clearNotice(); }, [attempt?.id]);
+  useLayoutEffect(() => { if (untold) showRejection(untold.press === own.id ? untold : withoutFields(untold)); }, [untold?.press]);
+  useEffect(() => cart.clearRejection, []);
 
   function submit() {
-    const now = kept.read().cart;
-    if (!now || now.press || !ready || !element.current) return;  // a double click buys once
-    const errors = foundHere(element.current.elements, form.values);
-    if (errors.length) return refused({ code: 'validation_failed', errors });
-    element.current.querySelector('button')?.focus();  // a field that is locked would lose it
-    own.begin(now.key, form, lines);
+    const current = store.read().cart;
+    // Also ignores the second click of a double click.
+    if (!current || current.press || !ready || !element.current) return;
+    const errors = validateLocally(element.current.elements, form.values);
+    if (errors.length) return showRejection({ code: 'validation_failed', errors });
+    element.current.querySelector('button')?.focus();  // A disabled field would lose the focus.
+    own.begin(current.key, form, lines);
   }
 
-  const waits = underWay && waitingFor(underWay, own);
+  const waitNotice = attempt && pendingNotice(attempt, own);
   return {
-    submit, underWay, bought, earlier,
-    said: underWay ? waits : said,
-    fromHere: underWay?.id === own.id,
-    stop: waits && isSending(underWay) ? () => press.stop(underWay.id, 'stopped') : undefined,
+    submit, attempt, bought, earlier,
+    currentNotice: attempt ? waitNotice : currentNotice,
+    isOwnAttempt: attempt?.id === own.id,
+    stop: waitNotice && isSending(attempt) ? () => attempts.stop(attempt.id, 'stopped') : undefined,
   };
 }

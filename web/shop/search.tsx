@@ -1,62 +1,64 @@
-// Home and search. The address holds the question, so that a result can be kept, shared and gone back to.
+// The home and search page. The query is kept in the URL, so that results can be bookmarked, shared
+// and restored by Back.
 import { useEffect, useId, useRef, useState } from 'react';
 import { readBooks, type BookPage, type Suggestion } from './api';
-import { askAsCustomer } from './customer';
-import { Chosen, Filters } from './filters';
-import { howMany, useBooks } from './search_results';
-import { useKept } from './storage';
-import { Nothing } from './empty_results';
-import { BookItem, Shelf, why } from './parts';
-import { go, usePlace, useTitle } from '../shared/router';
-import { address, asked, type Asking } from './search_query';
+import { customerRequest } from './customer';
+import { ActiveFilters, Filters } from './filters';
+import { formatResultCount, useBooks } from './search_results';
+import { useStore } from './storage';
+import { EmptyResults } from './empty_results';
+import { BookItem, BookGrid, formatSuggestionReason } from './parts';
+import { navigate, useRoute, useTitle } from '../shared/router';
+import { searchUrl, buildQuery, type QueryProps } from './search_query';
 
-const TYPING_MS = 50;  // between two keys that are pressed as one
+const DEBOUNCE_MS = 50;  // Keystrokes closer together than this cause one search.
 
-// ---- For those who have bought here before --------------------------------------------------------------------
+// ---- Recommendations for returning customers ----
 
 function ForYou() {
   const [books, setBooks] = useState<Suggestion[]>([]);
-  const { token } = useKept();
+  const { token } = useStore();
   useEffect(() => {
     if (!token) return;
-    askAsCustomer<{ items: Suggestion[] }>('/v1/customers/me/recommendations?limit=6').then(({ body }) => setBooks(body.items), () => {});
+    customerRequest<{ items: Suggestion[] }>('/v1/customers/me/recommendations?limit=6').then(({ body }) => setBooks(body.items), () => {});
   }, [token]);
-  if (!books.some(({ because }) => because.kind === 'because_you_bought')) return null;  // what everybody buys is not for you
+  // Hide the section unless it is based on the customer's purchases.
+  if (!books.some(({ because }) => because.kind === 'because_you_bought')) return null;
   return (
     <section id="for-you" aria-labelledby="for-you-title">
       <h2 id="for-you-title">For you</h2>
-      <Shelf>{books.map((book) => <BookItem key={book.book_id} book={{ ...book, id: book.book_id }} reason={why(book.because)} />)}</Shelf>
+      <BookGrid>{books.map((book) => <BookItem key={book.book_id} book={{ ...book, id: book.book_id }} reason={formatSuggestionReason(book.because)} />)}</BookGrid>
     </section>
   );
 }
 
-// ---- The line ---------------------------------------------------------------------------------------------
+// ---- Search box ----
 
-// The address follows the line after a short pause; when it changes otherwise, by a link or by going back,
-// the line follows the address.
-function useLine(q: string) {
+// Keeps the search box and the URL's `q` in sync. Typing updates the URL after a debounce delay; a
+// link or Back updates the search box.
+function useSearchText(q: string) {
   const [typed, setTyped] = useState(q);
-  const written = useRef(q);
+  const urlText = useRef(q);
   useEffect(() => {
-    if (typed.trim() === written.current) return;
-    const pause = setTimeout(() => {
-      written.current = typed.trim();
-      go(address(asked(new URLSearchParams(location.search), { q: typed })), { same: true, replace: true });
-    }, TYPING_MS);
-    return () => clearTimeout(pause);
+    if (typed.trim() === urlText.current) return;
+    const timer = setTimeout(() => {
+      urlText.current = typed.trim();
+      navigate(searchUrl(buildQuery(new URLSearchParams(location.search), { q: typed })), { same: true, replace: true });
+    }, DEBOUNCE_MS);
+    return () => clearTimeout(timer);
   }, [typed]);
   useEffect(() => {
-    if (q === written.current) return;
-    written.current = q;
+    if (q === urlText.current) return;
+    urlText.current = q;
     setTyped(q);
   }, [q]);
   return [typed, setTyped] as const;
 }
 
-function Line({ page, lost, onEnter, ...asking }: Asking & { page?: BookPage; lost: boolean; onEnter: () => void }) {
-  const [typed, setTyped] = useLine(asking.question.get('q') ?? '');
+function SearchBox({ page, offline, onEnter, ...queryProps }: QueryProps & { page?: BookPage; offline: boolean; onEnter: () => void }) {
+  const [typed, setTyped] = useSearchText(queryProps.query.get('q') ?? '');
   const id = useId();
-  const count = page && `${howMany(page)}${page.did_you_mean ? ` for “${page.did_you_mean}”` : ''}`;
+  const count = page && `${formatResultCount(page)}${page.did_you_mean ? ` for “${page.did_you_mean}”` : ''}`;
   return (
     <form className="search" role="search" onSubmit={(event) => {
       event.preventDefault();
@@ -66,38 +68,38 @@ function Line({ page, lost, onEnter, ...asking }: Asking & { page?: BookPage; lo
       <input type="search" id={id} name="q" placeholder="Title, author, ISBN" maxLength={200} autoComplete="off" autoCapitalize="off"
         spellCheck={false} enterKeyHint="search" value={typed} onChange={({ target }) => setTyped(target.value)} />
       <p className="small">
-        <span role="status">{lost ? `No answer from the shop just now.${page ? ' These are the books from before.' : ''}` : count}</span>
-        <Chosen {...asking} />
+        <span role="status">{offline ? `We cannot reach the shop right now.${page ? ' These are the previous results.' : ''}` : count}</span>
+        <ActiveFilters {...queryProps} />
       </p>
     </form>
   );
 }
 
-// ---- The shelf ----------------------------------------------------------------------------------------------
+// ---- Results ----
 
-function Found({ page, more }: { page: BookPage; more: () => Promise<void> }) {
-  const shelf = useRef<HTMLDivElement>(null);
-  const next = useRef<number>();
-  useEffect(() => {  // the first of the new books gets the focus
-    if (next.current !== undefined) shelf.current?.querySelectorAll<HTMLElement>('.book a')[next.current]?.focus();
-    next.current = undefined;
+function Results({ page, loadMore }: { page: BookPage; loadMore: () => Promise<void> }) {
+  const container = useRef<HTMLDivElement>(null);
+  const focusIndex = useRef<number>();
+  useEffect(() => {  // After "Show more", focus the first new book.
+    if (focusIndex.current !== undefined) container.current?.querySelectorAll<HTMLElement>('.book a')[focusIndex.current]?.focus();
+    focusIndex.current = undefined;
   }, [page.items.length]);
   return (
-    <div ref={shelf}>
-      <Shelf>{page.items.map((book) => <BookItem key={book.id} book={book} />)}</Shelf>
+    <div ref={container}>
+      <BookGrid>{page.items.map((book) => <BookItem key={book.id} book={book} />)}</BookGrid>
       {page.next_cursor && <button className="button second" onClick={() => {
-        next.current = page.items.length;
-        more().catch(() => { next.current = undefined; });
+        focusIndex.current = page.items.length;
+        loadMore().catch(() => { focusIndex.current = undefined; });
       }}>Show more</button>}
     </div>
   );
 }
 
-// Returns the currency of the price filter, which the address gives in minor units only. If the filter leaves
-// no book to take the currency from, fetches one.
-function useCurrency(question: URLSearchParams, page?: BookPage): string | undefined {
+// Returns the currency of the price filter, which the URL gives in minor units only. If the filter
+// leaves no book to take the currency from, fetches one.
+function useCurrency(query: URLSearchParams, page?: BookPage): string | undefined {
   const [fallback, setFallback] = useState<string>();
-  const needed = question.has('max_price') && page?.items.length === 0 && !fallback;
+  const needed = query.has('max_price') && page?.items.length === 0 && !fallback;
   useEffect(() => {
     if (needed) readBooks(new URLSearchParams({ limit: '1' })).then(({ items }) => setFallback(items[0]?.price.currency), () => { /* the label omits the amount */ });
   }, [needed]);
@@ -105,21 +107,21 @@ function useCurrency(question: URLSearchParams, page?: BookPage): string | undef
 }
 
 export function Search() {
-  const question = asked(usePlace().query);
-  const { page, lost, more } = useBooks(question);
+  const query = buildQuery(useRoute().query);
+  const { page, offline, loadMore } = useBooks(query);
   const books = useRef<HTMLElement>(null);
-  const q = question.get('q');
+  const q = query.get('q');
   useTitle(q ? `“${q}”` : undefined);
-  const asking = { question, currency: useCurrency(question, page) };
+  const queryProps = { query, currency: useCurrency(query, page) };
   return (
     <main id="main" className="home" tabIndex={-1}>
-      <Line page={page} lost={lost} {...asking} onEnter={() => books.current?.focus()} />
-      {!`${question}` && <ForYou />}
-      <Filters page={page} {...asking} />
+      <SearchBox page={page} offline={offline} {...queryProps} onEnter={() => books.current?.focus()} />
+      {!`${query}` && <ForYou />}
+      <Filters page={page} {...queryProps} />
       <section id="books" ref={books} aria-labelledby="books-title" tabIndex={-1}>
-        <h2 id="books-title" className="unseen">Books</h2>
-        {page && !page.items.length && <div id="none"><Nothing page={page} {...asking} /></div>}
-        {page && <Found page={page} more={more} />}
+        <h2 id="books-title" className="visually-hidden">Books</h2>
+        {page && !page.items.length && <div id="none"><EmptyResults page={page} {...queryProps} /></div>}
+        {page && <Results page={page} loadMore={loadMore} />}
       </section>
     </main>
   );

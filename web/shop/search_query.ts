@@ -1,25 +1,28 @@
-// A question for books, as it stands in the address.
+// The search query (text and filters) as it is represented in the URL.
 import { shortMoney } from '../shared/money';
-import { capital, languageName } from './parts';
+import { capitalise, languageName } from './parts';
 
-export const FILTERS: Record<string, { title: string; form?: RegExp; say: (value: string, currency?: string) => string }> = {
-  language: { title: 'Language', say: languageName },
-  subject: { title: 'Subject', say: capital },
-  max_price: { title: 'Price', form: /^\d{1,9}$/, say: (minor, currency) => (currency ? `Up to ${shortMoney({ currency, minor: +minor })}` : 'Price limit') },
-  in_stock: { title: 'Stock', form: /^true$/, say: () => 'In stock' },
+// Filters by URL parameter. `pattern` matches the valid values and `format` returns a value's
+// label.
+export const FILTERS: Record<string, { title: string; pattern?: RegExp; format: (value: string, currency?: string) => string }> = {
+  language: { title: 'Language', format: languageName },
+  subject: { title: 'Subject', format: capitalise },
+  max_price: { title: 'Price', pattern: /^\d{1,9}$/, format: (minor, currency) => (currency ? `Up to ${shortMoney({ currency, minor: +minor })}` : 'Price limit') },
+  in_stock: { title: 'Stock', pattern: /^true$/, format: () => 'In stock' },
 };
 
-// The parts of an address that ask for books; changes on top.
-export function asked(query: URLSearchParams, changes: Record<string, string> = {}): URLSearchParams {
-  const question = new URLSearchParams();
+// Returns the valid search parameters of `params` with `changes` applied. An empty value removes a
+// parameter.
+export function buildQuery(params: URLSearchParams, changes: Record<string, string> = {}): URLSearchParams {
+  const query = new URLSearchParams();
   for (const name of ['q', ...Object.keys(FILTERS)]) {
-    const value = (changes[name] ?? query.get(name) ?? '').trim();
-    if (value && (FILTERS[name]?.form ?? /./).test(value)) question.set(name, value);
+    const value = (changes[name] ?? params.get(name) ?? '').trim();
+    if (value && (FILTERS[name]?.pattern ?? /./).test(value)) query.set(name, value);
   }
-  return question;
+  return query;
 }
 
-export const address = (question: URLSearchParams) => (`${question}` ? `/?${question}` : '/');
-export const filtersOf = (question: URLSearchParams) => Object.keys(FILTERS).filter((name) => question.has(name));
+export const searchUrl = (query: URLSearchParams) => (`${query}` ? `/?${query}` : '/');
+export const activeFilters = (query: URLSearchParams) => Object.keys(FILTERS).filter((name) => query.has(name));
 
-export interface Asking { question: URLSearchParams; currency?: string }
+export interface QueryProps { query: URLSearchParams; currency?: string }

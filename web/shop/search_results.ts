@@ -1,61 +1,66 @@
-// The books that answer a question, page after page.
+// Fetches, paginates and caches search results.
 import { useEffect, useState } from 'react';
 import { Problem, readBooks, type BookPage } from './api';
 
-const PAGE = 24;
+const PAGE_SIZE = 24;
 const RETRY_MS = 3000;
 
-// Without a question the shelf begins with what is new.
-const pageOf = (question: URLSearchParams, cursor = '') => new URLSearchParams([
-  ...question, ['limit', `${PAGE}`], ...question.has('q') ? [] : [['sort', 'newest']], ...cursor ? [['cursor', cursor]] : [],
+// Returns the request parameters for one page. Without search text, the newest books come first.
+const pageParams = (query: URLSearchParams, cursor = '') => new URLSearchParams([
+  ...query, ['limit', `${PAGE_SIZE}`], ...query.has('q') ? [] : [['sort', 'newest']], ...cursor ? [['cursor', cursor]] : [],
 ]);
 
-const NONE: BookPage = { items: [], next_cursor: null, total: 0, counts: {} };
+const EMPTY_PAGE: BookPage = { items: [], next_cursor: null, total: 0, counts: {} };
 
-const found = new Map<string, BookPage>();  // for the way back
+const resultCache = new Map<string, BookPage>();  // By query string, for back navigation.
 
-const find = (question: URLSearchParams, signal: AbortSignal) =>
-  readBooks(pageOf(question), signal).catch((reason) => {
-    if (reason instanceof Problem && reason.status < 500) return NONE;  // no question that can be answered
-    throw reason;
+const fetchFirstPage = (query: URLSearchParams, signal: AbortSignal) =>
+  readBooks(pageParams(query), signal).catch((error) => {
+    // An invalid query has no results.
+    if (error instanceof Problem && error.status < 500) return EMPTY_PAGE;
+    throw error;
   });
 
-export function useBooks(question: URLSearchParams) {
-  const text = `${question}`;
-  const [page, setPage] = useState<BookPage | undefined>(found.get(text));
-  const [lost, setLost] = useState(false);
+// Returns the results loaded so far and retries failed requests. `offline` is true while they fail,
+// and `loadMore` appends the next page.
+export function useBooks(query: URLSearchParams) {
+  const cacheKey = `${query}`;
+  const [page, setPage] = useState<BookPage | undefined>(resultCache.get(cacheKey));
+  const [offline, setOffline] = useState(false);
   const show = (next: BookPage) => {
-    found.set(text, next);
-    setPage((before) => ({ ...next, counts: next.counts ?? before?.counts }));  // old filters stay until there are new ones
-    setLost(false);
+    resultCache.set(cacheKey, next);
+    // Keep the old filter counts until new ones arrive.
+    setPage((previous) => ({ ...next, counts: next.counts ?? previous?.counts }));
+    setOffline(false);
   };
 
   useEffect(() => {
-    const gone = new AbortController();
-    let later = 0;
-    const read = () => find(question, gone.signal).then(show).catch(() => {
-      if (gone.signal.aborted) return;  // a later key was faster
-      setLost(true);
-      later = window.setTimeout(read, RETRY_MS);
+    const controller = new AbortController();
+    let retryTimer = 0;
+    const read = () => fetchFirstPage(query, controller.signal).then(show).catch(() => {
+      if (controller.signal.aborted) return;  // Superseded by a newer query.
+      setOffline(true);
+      retryTimer = window.setTimeout(read, RETRY_MS);
     });
-    const known = found.get(text);
-    if (known) setPage(known);
-    if (!known?.counts) read();  // a large catalogue is counted behind its first answer
+    const cached = resultCache.get(cacheKey);
+    if (cached) setPage(cached);
+    // For a large catalogue, the first response may not include the counts yet.
+    if (!cached?.counts) read();
     return () => {
-      gone.abort();
-      clearTimeout(later);
+      controller.abort();
+      clearTimeout(retryTimer);
     };
-  }, [text]);
+  }, [cacheKey]);
 
-  const more = async () => {
+  const loadMore = async () => {
     if (!page?.next_cursor) return;
-    const next = await readBooks(pageOf(question, page.next_cursor));
+    const next = await readBooks(pageParams(query, page.next_cursor));
     show({ ...page, items: [...page.items, ...next.items], next_cursor: next.next_cursor });
   };
-  return { page, lost, more };
+  return { page, offline, loadMore };
 }
 
-export function howMany({ items, next_cursor, total }: BookPage): string {
+export function formatResultCount({ items, next_cursor, total }: BookPage): string {
   const books = next_cursor ? Math.max(total ?? 0, items.length) : items.length;
   if (total === undefined && next_cursor) return `More than ${books} books`;
   return books === 1 ? '1 book' : `${books || 'No'} books`;

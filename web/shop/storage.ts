@@ -1,194 +1,213 @@
-// What this browser keeps, the same in all its tabs: the cart, what was ordered here, and the token by
-// which the shop knows its customer. Card numbers are never among it.
+// The shop's state in localStorage, shared by all tabs: the cart, the orders placed from this
+// browser and the customer token. Card details are never stored.
+//
+// The field names and string values of the types below are the storage format. Renaming one loses
+// the data that browsers already hold.
 import { useSyncExternalStore } from 'react';
 import type { Book, Money, Order, Problem } from './api';
 
-export interface Item { book_id: string; quantity: number; price?: Money }  // the price that was seen
+// `price` is the price when the book was added.
+export interface Item { book_id: string; quantity: number; price?: Money }
 
 // A cart item with the book's current data. `quantity` is limited to `most`, the copies that can be ordered.
 export interface Line { item: Item; book?: Book; quantity: number; most: number; note?: string }
 
-export type Refusal = Pick<Problem, 'code' | 'errors' | 'orderId'>;
-export type Stop = 'stopped' | 'left' | 'cart_changed' | 'gave_up';
+export type Rejection = Pick<Problem, 'code' | 'errors' | 'orderId'>;
+export type StopReason = 'stopped' | 'left' | 'cart_changed' | 'gave_up';
 
-// One press of the button, until it is known what became of it (ADR 53). One tab sends, as it alone has
-// the card; every tab shows it and may stop it.
-export interface Press {
+// One click on the order button, stored until its outcome is known (ADR 53). Only the tab that has
+// the card details sends requests. Every tab shows the attempt and can stop it.
+export interface SubmitAttempt {
   id: string;
-  items: Item[];  // the cart as it was: it can be changed meanwhile
-  lines: Line[];  // what of it was ordered, at which prices
-  to: string[];
-  leaseUntil: number;   // so long its tab may send, and no other may say that nothing was bought
-  unanswered: boolean;  // a request has left that may still arrive
-  stop?: Stop;          // why nothing more is sent
+  items: Item[];  // Snapshot of the cart, which can change during the attempt.
+  lines: Line[];  // The quantities and prices that were ordered.
+  to: string[];  // The recipient and the parts of the address.
+  // Until this time (epoch ms) the sending tab may send, and no other tab may conclude that the
+  // attempt failed.
+  leaseUntil: number;
+  unanswered: boolean;  // A request got no response and may still reach the server.
+  stop?: StopReason;  // Set once no more requests may be sent.
 }
 
-// A purchase: what is in the cart, under the key that keeps it from being bought twice. The key stays
-// with these items, in every tab, until their order is completed or cancelled.
-export interface Purchase {
+// The cart and the idempotency key that prevents it from being ordered twice. The key stays with
+// these items, in every tab, until their order is completed or cancelled.
+export interface StoredCart {
   key: string;
   items: Item[];
-  press?: Press;
-  untold?: Refusal & { press: string };  // how the last press ended, until the shopper has seen it; never beside `press`
+  // The unresolved submit attempt.
+  press?: SubmitAttempt;
+  // Rejection and id of the last attempt, until the shopper has seen it. Never set together with
+  // `press`.
+  untold?: Rejection & { press: string };
 }
 
-export interface Placed {
+// An order that was placed from this browser.
+export interface PlacedOrder {
   id: string; at: string;
-  to?: string[];  // the recipient and the lines of the address
-  key?: string;    // under which it was bought; one that came to nothing has given it back
-  items?: Item[];  // until it is known what became of them
-  books?: string[];  // their ids, for good
-  unseen?: boolean;  // its page has not been opened since it was placed, or came to nothing
+  to?: string[];  // The recipient and the parts of the address.
+  key?: string;  // Idempotency key. Cleared when the order fails or is rejected.
+  items?: Item[];  // Items to return to the cart on failure. Cleared in a terminal state.
+  books?: string[];  // Ids of the ordered books. Never cleared.
+  unseen?: boolean;  // The order page has not been opened since the order was placed or failed.
 }
 
-interface Kept { cart?: Purchase; placed: Placed[]; token?: string }
+interface StoredState { cart?: StoredCart; placed: PlacedOrder[]; token?: string }
 
-const PLACE = 'bookstore';
+const STORAGE_KEY = 'bookstore';
 const PLACED_MAX = 50;
 const QUANTITY_MAX = 99;
 
-let text: string | null | undefined;  // as it was last read or written
-let value: Kept = { placed: [] };
+let cachedJson: string | null | undefined;  // The JSON that was last read or written.
+let cachedState: StoredState = { placed: [] };
 const listeners = new Set<() => void>();
 
-// A browser may refuse to keep anything. Then this page remembers as long as it is open.
-function stored(): string | null {
+// Returns the stored JSON. If the browser blocks storage, the state lives in memory until the page
+// is closed.
+function readStorage(): string | null {
   try {
-    return localStorage.getItem(PLACE);
+    return localStorage.getItem(STORAGE_KEY);
   } catch {
-    return text ?? null;
+    return cachedJson ?? null;
   }
 }
 
-function read(): Kept {
-  const now = stored();
-  if (now !== text) {
-    text = now;
+// Returns the state. The object's identity changes only with the stored JSON, as
+// useSyncExternalStore requires.
+function read(): StoredState {
+  const json = readStorage();
+  if (json !== cachedJson) {
+    cachedJson = json;
     try {
-      value = { placed: [], ...JSON.parse(now ?? '{}') };
+      cachedState = { placed: [], ...JSON.parse(json ?? '{}') };
     } catch {
-      value = { placed: [] };  // somebody else wrote there
+      cachedState = { placed: [] };  // Not valid JSON: start with an empty state.
     }
   }
-  return value;
+  return cachedState;
 }
 
-function change(how: (all: Kept) => Kept): void {
-  value = how(read());
-  text = JSON.stringify(value);
+function change(transform: (state: StoredState) => StoredState): void {
+  cachedState = transform(read());
+  cachedJson = JSON.stringify(cachedState);
   try {
-    localStorage.setItem(PLACE, text);
-  } catch { /* see stored() */ }
-  for (const tell of listeners) tell();
+    localStorage.setItem(STORAGE_KEY, cachedJson);
+  } catch { /* see readStorage() */ }
+  for (const listener of listeners) listener();
 }
 
-function subscribe(tell: () => void) {
-  listeners.add(tell);
-  addEventListener('storage', tell);
+// Calls `listener` after a change in this or another tab. Returns a function that unsubscribes.
+function subscribe(listener: () => void) {
+  listeners.add(listener);
+  addEventListener('storage', listener);
   return () => {
-    listeners.delete(tell);
-    removeEventListener('storage', tell);
+    listeners.delete(listener);
+    removeEventListener('storage', listener);
   };
 }
 
-export const kept = { read, change, subscribe };
+export const store = { read, change, subscribe };
 
-// What was there comes back as the answer. What was typed at the checkout goes too.
-export function forget(): Kept {
-  const before = read();
+// Deletes the stored state and the saved checkout form. Returns the previous state, for undo.
+export function clearStore(): StoredState {
+  const previous = read();
   change(() => ({ placed: [] }));
   try {
     sessionStorage.clear();
-  } catch { /* nothing was kept there either */ }
-  const { cart } = before;  // put back, its order is looked for: nobody sends it any more
-  return cart?.press ? { ...before, cart: { ...cart, press: { ...cart.press, leaseUntil: 0 } } } : before;
+  } catch { /* storage is blocked, so there is nothing to clear */ }
+  // Expire the lease, so that an undo resolves the attempt instead of waiting for a sender.
+  const { cart } = previous;
+  return cart?.press ? { ...previous, cart: { ...cart, press: { ...cart.press, leaseUntil: 0 } } } : previous;
 }
-export const useKept = () => useSyncExternalStore(subscribe, read);
+export const useStore = () => useSyncExternalStore(subscribe, read);
 
-// ---- The cart --------------------------------------------------------------------------------------
+// ---- Cart ----
 
-// Not crypto.randomUUID, which browsers have for https and localhost alone.
+// Returns 128 random bits as hex. crypto.randomUUID is available only on https and localhost.
 const newKey = () => [...crypto.getRandomValues(new Uint8Array(16))].map((byte) => byte.toString(16).padStart(2, '0')).join('');
 
-function withItems(cart: Purchase | undefined, items: Item[]): Purchase | undefined {
-  const left = items.filter((item) => item.quantity > 0);
-  // An order may be under way with this key: then it stays, and the server decides what was bought.
-  if (!left.length && !cart?.press) return undefined;
-  return { ...cart, key: cart?.key ?? newKey(), items: left, press: cart?.press && { stop: 'cart_changed', ...cart.press } };
+// Returns the cart with new items, or undefined if it is empty. Stops an unresolved attempt.
+function withItems(cart: StoredCart | undefined, items: Item[]): StoredCart | undefined {
+  const remaining = items.filter((item) => item.quantity > 0);
+  // Keep an empty cart during an attempt: its key is needed to query the outcome.
+  if (!remaining.length && !cart?.press) return undefined;
+  return { ...cart, key: cart?.key ?? newKey(), items: remaining, press: cart?.press && { stop: 'cart_changed', ...cart.press } };
 }
 
-const added = (items: Item[], more: Item) => {
-  const there = items.find((item) => item.book_id === more.book_id);
-  if (!there) return [...items, more];
-  return items.map((item) => (item === there ? { ...more, quantity: Math.min(QUANTITY_MAX, item.quantity + more.quantity) } : item));
+const withItem = (items: Item[], addition: Item) => {
+  const existing = items.find((item) => item.book_id === addition.book_id);
+  if (!existing) return [...items, addition];
+  return items.map((item) => (item === existing ? { ...addition, quantity: Math.min(QUANTITY_MAX, item.quantity + addition.quantity) } : item));
 };
 
-const changeCart = (how: (cart: Purchase) => Purchase) => change((all) => ({ ...all, cart: all.cart && how(all.cart) }));
+const changeCart = (transform: (cart: StoredCart) => StoredCart) => change((state) => ({ ...state, cart: state.cart && transform(state.cart) }));
 
 export const cart = {
   max: QUANTITY_MAX,
   items: () => read().cart?.items ?? [],
   key: () => read().cart?.key,
-  set: (items: Item[]) => change((all) => ({ ...all, cart: withItems(all.cart, items) })),
-  add: (book_id: string, price: Money) => cart.set(added(cart.items(), { book_id, quantity: 1, price })),
-  putBack: (items: Item[]) => cart.set(items.reduce(added, cart.items())),
-  // Nothing was bought under this key, and the server takes no more tries with it.
-  beginAgain: () => changeCart(({ items }) => ({ key: newKey(), items })),
-  told: () => changeCart((now) => ({ ...now, untold: undefined })),
+  set: (items: Item[]) => change((state) => ({ ...state, cart: withItems(state.cart, items) })),
+  add: (book_id: string, price: Money) => cart.set(withItem(cart.items(), { book_id, quantity: 1, price })),
+  putBack: (items: Item[]) => cart.set(items.reduce(withItem, cart.items())),
+  // Replaces a key that created no order and has reached the server's limit of tries.
+  renewKey: () => changeCart(({ items }) => ({ key: newKey(), items })),
+  clearRejection: () => changeCart((current) => ({ ...current, untold: undefined })),
 };
 
-// What names a press that is over does nothing: a tab that slept cannot end a later one.
-export const press = {
-  begin(what: Pick<Press, 'lines' | 'to' | 'leaseUntil'>): Press {
-    const begun = { ...what, id: newKey(), items: cart.items(), unanswered: false };
-    changeCart(({ key, items }) => ({ key, items, press: begun }));
-    return begun;
+// Operations on the current submit attempt. Calls with the id of a finished attempt do nothing, so
+// a tab that was suspended cannot end a later one.
+export const attempts = {
+  begin(details: Pick<SubmitAttempt, 'lines' | 'to' | 'leaseUntil'>): SubmitAttempt {
+    const attempt = { ...details, id: newKey(), items: cart.items(), unanswered: false };
+    changeCart(({ key, items }) => ({ key, items, press: attempt }));
+    return attempt;
   },
   read: (id: string) => (read().cart?.press?.id === id ? read().cart?.press : undefined),
-  note: (id: string, news: Partial<Press>) => changeCart((now) => (now.press?.id === id ? { ...now, press: { ...now.press, ...news } } : now)),
-  stop: (id: string, why: Stop) => press.note(id, { stop: press.read(id)?.stop ?? why }),
-  notBought: (id: string, why: Refusal) => changeCart((now) => (now.press?.id === id ? { key: now.key, items: now.items, untold: { ...why, press: id } } : now)),
+  update: (id: string, changes: Partial<SubmitAttempt>) => changeCart((current) => (current.press?.id === id ? { ...current, press: { ...current.press, ...changes } } : current)),
+  stop: (id: string, reason: StopReason) => attempts.update(id, { stop: attempts.read(id)?.stop ?? reason }),
+  reject: (id: string, reason: Rejection) => changeCart((current) => (current.press?.id === id ? { key: current.key, items: current.items, untold: { ...reason, press: id } } : current)),
 };
 
-// ---- Orders ------------------------------------------------------------------------------------------
+// ---- Orders ----
 
-const without = (items: Item[], gone: Item[]) => items.map((item) => (
-  { ...item, quantity: item.quantity - (gone.find(({ book_id }) => book_id === item.book_id)?.quantity ?? 0) }));
+const subtractItems = (items: Item[], ordered: Item[]) => items.map((item) => (
+  { ...item, quantity: item.quantity - (ordered.find(({ book_id }) => book_id === item.book_id)?.quantity ?? 0) }));
 
-// An accepted order takes its books and the cart's key along. A second tab may have done so already.
-export function placed(order: { id: string; created_at: string; customer_token?: string }, key: string, sent: Pick<Placed, 'items' | 'to'>) {
-  change((all) => {
-    const items = all.cart?.key === key ? sent.items : undefined;
-    const known = all.placed.find(({ id }) => id === order.id);
+// Stores an accepted order and moves its items and the key out of the cart. Another tab may already
+// have done so, in which case the cart is unchanged.
+export function recordOrder(order: { id: string; created_at: string; customer_token?: string }, key: string, sent: Pick<PlacedOrder, 'items' | 'to'>) {
+  change((state) => {
+    const items = state.cart?.key === key ? sent.items : undefined;
+    const existing = state.placed.find(({ id }) => id === order.id);
     const books = sent.items?.map(({ book_id }) => book_id);
-    const entry = { id: order.id, at: order.created_at, to: known?.to ?? sent.to, key, items: items ?? known?.items, books, unseen: known ? known.unseen : true };
+    const entry = { id: order.id, at: order.created_at, to: existing?.to ?? sent.to, key, items: items ?? existing?.items, books, unseen: existing ? existing.unseen : true };
     return {
-      cart: items ? withItems(undefined, without(all.cart?.items ?? [], items)) : all.cart,
-      placed: [entry, ...all.placed.filter(({ id }) => id !== order.id)].slice(0, PLACED_MAX),
-      token: order.customer_token ?? all.token,
+      cart: items ? withItems(undefined, subtractItems(state.cart?.items ?? [], items)) : state.cart,
+      placed: [entry, ...state.placed.filter(({ id }) => id !== order.id)].slice(0, PLACED_MAX),
+      token: order.customer_token ?? state.token,
     };
   });
 }
 
-export const seen = (id: string) => change((all) => ({ ...all, placed: all.placed.map((one) => (one.id === id ? { ...one, unseen: undefined } : one)) }));
+export const markSeen = (id: string) => change((state) => ({ ...state, placed: state.placed.map((entry) => (entry.id === id ? { ...entry, unseen: undefined } : entry)) }));
 
-export const cameToNothing = ({ status }: Order) => status === 'failed' || status === 'rejected';
+export const isFailedOrRejected = ({ status }: Order) => status === 'failed' || status === 'rejected';
 
-// The order that stands, is later than `id`, and has this book.
-export const orderedAgain = ({ placed: all }: Kept, id: string, book: string) => (
-  all.slice(0, Math.max(0, all.findIndex((one) => one.id === id))).find(({ key, books }) => key && books?.includes(book)));
+// Returns a later order than `id` that contains `book` and has not failed, if there is one.
+export const findReorder = ({ placed: orders }: StoredState, id: string, book: string) => (
+  orders.slice(0, Math.max(0, orders.findIndex((entry) => entry.id === id))).find(({ key, books }) => key && books?.includes(book)));
 
-// An order that came to nothing brings back the books that were not ordered again, with their key when
-// the cart is empty. One that was completed or cancelled has used its key up.
-export function settle(order: Order) {
+// Updates the store once an order is in a terminal state; otherwise does nothing. A failed or
+// rejected order returns the books that were not reordered to the cart, with its key if the cart is
+// empty. The key of a completed or cancelled order is never reused.
+export function settleOrder(order: Order) {
   const { id, status } = order;
-  const { items, key } = read().placed.find((one) => one.id === id) ?? {};
-  const nothing = cameToNothing(order);
-  if (!items || !(nothing || status === 'completed' || status === 'canceled')) return;
-  const back = items.filter(({ book_id }) => nothing && !orderedAgain(read(), id, book_id));
-  change((all) => ({
-    ...all,
-    cart: back.length ? { ...all.cart, key: all.cart?.key ?? key ?? newKey(), items: back.reduce(added, all.cart?.items ?? []) } : all.cart,
-    placed: all.placed.map((one) => (one.id === id ? { ...one, items: undefined, ...nothing && { key: undefined, unseen: true } } : one)),
+  const { items, key } = read().placed.find((entry) => entry.id === id) ?? {};
+  const failed = isFailedOrRejected(order);
+  if (!items || !(failed || status === 'completed' || status === 'canceled')) return;
+  const returnedItems = items.filter(({ book_id }) => failed && !findReorder(read(), id, book_id));
+  change((state) => ({
+    ...state,
+    cart: returnedItems.length ? { ...state.cart, key: state.cart?.key ?? key ?? newKey(), items: returnedItems.reduce(withItem, state.cart?.items ?? []) } : state.cart,
+    placed: state.placed.map((entry) => (entry.id === id ? { ...entry, items: undefined, ...failed && { key: undefined, unseen: true } } : entry)),
   }));
 }

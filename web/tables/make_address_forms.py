@@ -1,14 +1,14 @@
 #!/usr/bin/env python3
-"""Writes address_forms.json beside itself: in which order people of a country write an address, what
-they call its parts, and which regions there are.
+"""Generates address_forms.json in this folder: for each country, the order of the address fields,
+their labels, and the list of regions.
 
-Source: the address metadata that Google publishes for libaddressinput (Apache-2.0), as the PyPI
-package google-i18n-address 3.1.1 carries it (data only; BSD-3-Clause), like the server's rules:
+Source: Google's address metadata for libaddressinput (Apache-2.0), taken from the PyPI package
+google-i18n-address 3.1.1 (data only; BSD-3-Clause). The server's rules have the same source.
 
     pip download --no-deps google-i18n-address==3.1.1 && unzip -d i18n google_i18n_address-*.whl
     web/tables/make_address_forms.py i18n/i18naddress/data
 
-What has to be filled in is the server's to say: make_tables.py takes it from there at each build.
+The server's rules define which fields are required; make_tables.py adds that at each build.
 """
 import json
 import pathlib
@@ -18,8 +18,8 @@ import sys
 OUT = pathlib.Path(__file__).resolve().parent / "address_forms.json"
 
 FIELDS = {"A": "line1", "C": "city", "S": "region", "Z": "postal_code"}
-USUAL = "line1 / postal_code city"
-# Where the envelope's order makes a poor form, or lacks what people there do write.
+DEFAULT_FORM = "line1 / postal_code city"
+# Overrides for countries whose postal format makes an awkward form or omits a customary field.
 FORMS = {
     "CN": "line1 / city region / postal_code",
     "GB": "line1 / city postal_code",
@@ -34,7 +34,7 @@ LABELS = {
     "city": {"post_town": "town or city"},
     "postal_code": {"zip": "ZIP code", "pin": "PIN code", "eircode": "Eircode"},
 }
-OWN_LABELS = {
+COUNTRY_LABELS = {
     "AU": {"city": "suburb", "postal_code": "postcode"},
     "BR": {"postal_code": "CEP"},
     "ES": {"region": "province"},
@@ -50,7 +50,10 @@ NOT_ISO = {"AC", "TA", "ZZ"}
 
 
 def form_of(country, pattern, has_region):
-    """"%N%n%O%n%A%n%Z %C" → "line1 / postal_code city": the street first, then two fields a row."""
+    """Converts a libaddressinput format to a form: the street first, then two fields per row.
+
+    Example: "%N%n%O%n%A%n%Z %C" → "line1 / postal_code city".
+    """
     if country in FORMS:
         return FORMS[country]
     names = [FIELDS[c] for c in re.findall("%([ACSZ])", pattern) if c != "S" or has_region]
@@ -59,7 +62,7 @@ def form_of(country, pattern, has_region):
         if len(rows[-1]) == 2 or rows[-1] == ["line1"]:
             rows.append([])
         rows[-1].append(name)
-    if len(rows) == 3 and len(rows[2]) == 1:  # city / region postal_code
+    if len(rows) == 3 and len(rows[2]) == 1:  # Regroup as "city / region postal_code".
         rows = [rows[0], rows[1][:1], [rows[1][1], *rows[2]]]
     return " / ".join(" ".join(row) for row in rows)
 
@@ -70,11 +73,11 @@ def labels_of(country, data):
         word = data.get(f"{kind}_name_type")
         if word and word not in ("postal", "city"):
             names[field] = LABELS[field].get(word, word.replace("_", " "))
-    return names | OWN_LABELS.get(country, {})
+    return names | COUNTRY_LABELS.get(country, {})
 
 
 def regions_of(country, data):
-    """As they are written with Latin letters, where the country has a way to."""
+    """Returns the "|"-separated region names, in Latin script if available."""
     if country in REGIONS:
         return REGIONS[country]
     for field in ("sub_lnames", "sub_names", "sub_keys"):
@@ -90,10 +93,10 @@ def main(folder):
         if country in NOT_ISO:
             continue
         data = json.loads(file.read_text())[country]
-        # A region that has neither a list nor a name of its own is one that the city tells.
+        # Omit the region field if the data has neither a list of regions nor a label for it.
         has_region = bool(regions_of(country, data) or data.get("state_name_type"))
         form = form_of(country, data.get("lfmt") or data.get("fmt") or "%A%n%Z %C", has_region)
-        entry = {"form": form} if form != USUAL else {}
+        entry = {"form": form} if form != DEFAULT_FORM else {}
         entry |= labels_of(country, data)
         if "region" in form and regions_of(country, data):
             entry["regions"] = regions_of(country, data)

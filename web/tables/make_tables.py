@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Generates the pages' address, card and currency tables from the server's sources, so that
-pages and server never disagree. Runs at each build: make_tables.py FOLDER."""
+pages and server apply the same rules. Runs at each build: make_tables.py FOLDER."""
 import json
 import pathlib
 import re
@@ -9,51 +9,59 @@ import sys
 WEB = pathlib.Path(__file__).resolve().parent.parent
 RULES = WEB.parent / "src" / "services" / "transaction_verification"
 CURRENCIES = WEB.parent / "src" / "lib" / "base" / "currency.cc"
-SHORT_LIST = 10
-USUAL = "line1 / postal_code city"
+MAX_OPTIONAL_REGIONS = 10
+DEFAULT_FORM = "line1 / postal_code city"
 
 
 def rows(file):
-    """{"DE", "ACZ", "D", "ddddd", "26133"}, → ["DE", …], a string in pieces being one."""
+    """Yields the rows of a C++ table as lists: {"DE", "ACZ", …}, → ["DE", "ACZ", …].
+
+    String literals that continue on the next line are joined.
+    """
     text = re.sub(r'"\s*\n\s*"', "", (RULES / file).read_text(encoding="utf-8"))
     for row in re.findall(r"^ *\{(.*)\},$", text, re.M):
         yield [part.strip('"') for part in re.findall(r'"[^"]*"|[^",\s]+', row)]
 
 
-def marked(form, needs, has_code):
-    """The form with a "?" behind what may stay empty, as the server sees it."""
+def mark_optional(form, required, has_postal_code):
+    """Returns the form with a "?" after each field that the server does not require.
+
+    `required` holds the letters of the server's rule: C city, S region, Z postal code,
+    P city or region. Removes the postal code field if the country has no postal codes.
+    """
     optional = {
-        "city": "C" not in needs and not ("P" in needs and "region" not in form),
-        "region": "S" not in needs and not ("P" in needs and "city" not in form),
-        "postal_code": "Z" not in needs,
+        "city": "C" not in required and not ("P" in required and "region" not in form),
+        "region": "S" not in required and not ("P" in required and "city" not in form),
+        "postal_code": "Z" not in required,
     }
-    if "P" in needs and "city" in form and "region" in form:
-        optional["city"] = False  # one of the two
-    names = [[name for name in row.split() if name != "postal_code" or has_code]
+    if "P" in required and "city" in form and "region" in form:
+        optional["city"] = False  # The server needs one of the two, so require the city.
+    names = [[name for name in row.split() if name != "postal_code" or has_postal_code]
              for row in form.split(" / ")]
     return " / ".join(" ".join(name + "?" * optional.get(name, False) for name in row)
                       for row in names if row)
 
 
 def addresses():
+    """Returns the address forms by country code, combined with the server's rules."""
     forms = json.loads((WEB / "tables" / "address_forms.json").read_text(encoding="utf-8"))
     countries = {}
     for row in rows("address_tables.inc"):
         if len(row) != 5:
-            continue  # regions and territories
-        country, needs, _, pattern, example = row
+            continue  # A row of the region or territory table.
+        country, required, _, pattern, example = row
         entry = forms[country]
-        form = marked(entry.get("form", USUAL), needs, bool(pattern))
-        entry = entry | {"form": form} | ({"like": example} if pattern else {})
-        # A long list is worth its weight where the region is needed; elsewhere people type it, or nothing.
-        if "region?" in form and entry.get("regions", "").count("|") >= SHORT_LIST:
+        form = mark_optional(entry.get("form", DEFAULT_FORM), required, bool(pattern))
+        entry = entry | {"form": form} | ({"example": example} if pattern else {})
+        # To keep the table small, an optional region with a long list becomes a text field.
+        if "region?" in form and entry.get("regions", "").count("|") >= MAX_OPTIONAL_REGIONS:
             del entry["regions"]
         countries[country] = entry
     return countries
 
 
 def cards():
-    """Brands by the first digits: [digits, from, to, brand], the longest first, as the server has them."""
+    """Returns the server's IIN ranges as [prefix length, from, to, brand], longest prefix first."""
     return [[int(digits), int(first), int(last), brand.removeprefix("&k").lower()]
             for first, last, digits, brand, _ in rows("iin_ranges.inc")]
 

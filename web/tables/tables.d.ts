@@ -1,4 +1,4 @@
-// What make_tables.py writes when the pages are built.
+// Types of the JSON tables that make_tables.py generates at build time.
 declare module 'tables/cards.json' {
   const ranges: [digits: number, from: number, to: number, brand: string][];
   export default ranges;

@@ -11,30 +11,31 @@
 
 namespace bookstore::catalogue {
 
-// A picture of a book, as catalogue.cover has it.
+// Metadata of a book's cover image (table catalogue.cover). `name` is derived from its content
+// hash.
 struct CoverPicture {
   std::string name;
-  int32_t width = 0, height = 0;  // pixels
+  int32_t width = 0, height = 0;  // In pixels.
   friend bool operator==(const CoverPicture&, const CoverPicture&) = default;
 };
 
-// One book, as catalogue.book has it.
+// A catalogue entry (table catalogue.book), shared by import, search and the HTTP API.
 struct Book {
   std::string id;
   std::optional<std::string> isbn13;
   std::string title;
-  std::vector<std::string> authors;  // none of a dictionary or an atlas
-  std::optional<int32_t> year;       // of the first publication; negative before our era
-  std::string language;              // as language_code() gives it; "und": not known
+  std::vector<std::string> authors;  // May be empty, e.g. for a dictionary or an atlas.
+  std::optional<int32_t> year;  // Year of first publication; negative for BCE.
+  std::string language;  // Result of language_code(); "und" if unknown.
   std::vector<std::string> subjects;
-  std::string description;  // paragraphs end with a line break
+  std::string description;  // Paragraphs are separated by line breaks.
   base::Money price;
-  int64_t initial_stock = 0;          // where the stock started; inventory knows what is left
-  std::optional<CoverPicture> cover;  // none: pages draw one
+  int64_t initial_stock = 0;  // Stock at first import; inventory has the current level.
+  std::optional<CoverPicture> cover;  // If absent, the web pages draw a placeholder.
   friend bool operator==(const Book&, const Book&) = default;
 };
 
-// The columns of our own CSV files, in this order. Other tables are read too: book_csv.h.
+// Columns of the project's own CSV format, in order. import/book_csv.h also accepts other layouts.
 inline constexpr std::string_view kColumns[] = {
     "id",       "isbn13",      "title",       "authors",  "year", "language",
     "subjects", "description", "price_minor", "currency", "stock"};

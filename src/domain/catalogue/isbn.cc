@@ -7,14 +7,14 @@
 namespace bookstore::catalogue {
 namespace {
 
-// Digits weighted 1, 3, 1, 3, …
+// Returns the sum of the digits with alternating weights 1 and 3.
 int sum13(std::string_view digits) {
   int sum = 0;
   for (size_t at = 0; at < digits.size(); ++at) sum += (digits[at] - '0') * (at % 2 == 0 ? 1 : 3);
   return sum;
 }
 
-// Digits weighted 10, 9, … 1; X is ten, and only the last character may be one.
+// Verifies the ISBN-10 checksum (weights 10, 9, … 1). Only the last character may be X (ten).
 bool valid_isbn10(std::string_view text) {
   if (text.size() != 10) return false;
   int sum = 0;
@@ -36,7 +36,7 @@ bool is_letter(char c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
 }
 
-// How long the label at the front is; 0: there is none.
+// Returns the length of a leading "ISBN" or "EAN" label (any case), or 0 if there is none.
 size_t label_size(std::string_view text) {
   for (const std::string_view label : {"isbn", "ean"}) {
     if (text.size() >= label.size() &&
@@ -48,7 +48,7 @@ size_t label_size(std::string_view text) {
   return 0;
 }
 
-// What follows "ISBN", "e-ISBN", "ISBN-13:", "ISBN 10", "urn:isbn:".
+// Strips a label such as "ISBN", "e-ISBN", "ISBN-13:", "ISBN 10" or "urn:isbn:".
 std::string_view without_label(std::string_view text) {
   const auto after_marks = [](std::string_view rest) {
     while (!rest.empty() && !base::is_digit(rest.front()) && !is_letter(rest.front()))
@@ -57,7 +57,7 @@ std::string_view without_label(std::string_view text) {
   };
   for (size_t at = 0; at < text.size() && !base::is_digit(text[at]); ++at) {
     const size_t label = label_size(text.substr(at));
-    const bool within_a_word = at > 0 && is_letter(text[at - 1]);  // "ocean", but "eISBN"
+    const bool within_a_word = at > 0 && is_letter(text[at - 1]);  // Skips "ocean"; allows "eISBN".
     if (label == 0 || (label == 3 && within_a_word)) continue;
     text = after_marks(text.substr(at + label));
     const bool kind = text.starts_with("13") || text.starts_with("10");
@@ -78,7 +78,7 @@ bool valid_isbn13(std::string_view text) {
 std::optional<std::string> read_isbn(std::string_view text) {
   const std::string cleaned = base::clean_code(text);
   std::string_view written = without_label(cleaned);
-  // Libraries add the binding: "0306406152 (pbk.)".
+  // Drops the binding that library records append: "0306406152 (pbk.)".
   if (const size_t end = written.find('('); end != 0) written = written.substr(0, end);
   std::string isbn;
   for (const char c : written) {
@@ -87,8 +87,8 @@ std::optional<std::string> read_isbn(std::string_view text) {
   }
   if (valid_isbn13(isbn)) return isbn;
   if (valid_isbn10(isbn)) return isbn13_of(isbn);
-  // Spreadsheets take an ISBN for a number: a first 0 goes, and ".0" comes. Nine digits are also
-  // what a book of before 1970 has.
+  // Spreadsheets treat an ISBN as a number, which drops a leading 0 and may append ".0". Books from
+  // before 1970 also have nine digits.
   if (valid_isbn10("0" + isbn)) return isbn13_of("0" + isbn);
   if (written.ends_with(".0")) return read_isbn(written.substr(0, written.size() - 2));
   return std::nullopt;

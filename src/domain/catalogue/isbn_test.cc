@@ -13,7 +13,7 @@ std::string digits(size_t count) {
   return text;
 }
 
-// By the definitions, one digit tried after the other.
+// Appends the check digit, found by trying each candidate.
 std::string complete13(std::string text) {
   for (char check = '0'; check <= '9'; ++check)
     if (valid_isbn13(text + check)) return text + check;
@@ -43,7 +43,7 @@ std::string full_width(const std::string& digits) {
   return written;
 }
 
-RC_GTEST_PROP(Isbn, AnyWayToWriteOneGivesItsThirteenDigits, ()) {
+RC_GTEST_PROP(Isbn, AnyNotationNormalizesToThirteenDigits, ()) {
   const std::string isbn = complete13(*rc::gen::element<std::string>("978", "979") + digits(9));
   RC_ASSERT(valid_isbn13(isbn));
   RC_ASSERT(read_isbn(with_separators(isbn)) == isbn);
@@ -53,14 +53,14 @@ RC_GTEST_PROP(Isbn, AnyWayToWriteOneGivesItsThirteenDigits, ()) {
   RC_ASSERT(read_isbn(isbn + ".0") == isbn);
 }
 
-RC_GTEST_PROP(Isbn, TenDigitsNameTheSameBookAsThirteen, ()) {
+RC_GTEST_PROP(Isbn, Isbn10ConvertsToEquivalentIsbn13, ()) {
   const std::string body = digits(9);
   const std::string isbn10 = complete10(body);
   RC_ASSERT(isbn10.size() == 10u);
   RC_ASSERT(read_isbn(with_separators(isbn10)) == complete13("978" + body));
 }
 
-RC_GTEST_PROP(Isbn, AWrongDigitIsNoticed, ()) {
+RC_GTEST_PROP(Isbn, RejectsSingleWrongDigit, ()) {
   const std::string body = digits(9);
   const std::string isbn = *rc::gen::element(complete13("978" + body), complete10(body));
   std::string wrong = isbn;
@@ -69,15 +69,15 @@ RC_GTEST_PROP(Isbn, AWrongDigitIsNoticed, ()) {
   if (wrong != isbn) RC_ASSERT(!read_isbn(wrong).has_value());
 }
 
-TEST(Isbn, PrintedOnesAreRead) {
-  EXPECT_EQ(read_isbn("0-306-40615-2"), "9780306406157");  // ISO 2108's example
+TEST(Isbn, ParsesPrintedForms) {
+  EXPECT_EQ(read_isbn("0-306-40615-2"), "9780306406157");  // Example from ISO 2108.
   EXPECT_EQ(read_isbn("978-0-306-40615-7"), "9780306406157");
   EXPECT_EQ(read_isbn("080442957X"), "9780804429573");
   EXPECT_EQ(read_isbn("080442957x"), "9780804429573");
   EXPECT_EQ(read_isbn("ISBN-10: 080442957X"), "9780804429573");
 }
 
-TEST(Isbn, HoweverItIsPastedItIsRead) {
+TEST(Isbn, ParsesPastedTextWithLabelsAndPunctuation) {
   for (const char* text :
        {" 978 0306406157 ", "978.0.306.40615.7", "978–0–306–40615–7", "9780306406157.",
         "ISBN：９７８０３０６４０６１５７", "ISBN 13 978-0-306-40615-7", "ISBN-10 0-306-40615-2",
@@ -86,7 +86,7 @@ TEST(Isbn, HoweverItIsPastedItIsRead) {
     EXPECT_EQ(read_isbn(text), "9780306406157") << text;
 }
 
-TEST(Isbn, WhatIsNoneIsNotReadAsOne) {
+TEST(Isbn, RejectsNonIsbnText) {
   for (const char* text :
        {"", "-", "1984", "9780306406158", "977-0306406157", "97803064061577", "X804429570", "isbn",
         "ISBN:", "ISBN 13", "978 0306406157 Dune", "Dune 9780306406157", "2001", "9.78E+12",

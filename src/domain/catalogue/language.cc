@@ -7,12 +7,13 @@
 namespace bookstore::catalogue {
 namespace {
 
-// Every language that has a code of two letters: that code, those of three (terminology, then
-// bibliography where it differs), its English names, and what it calls itself, without accents too.
-// Sources: ISO 639-1 and 639-2 as the Library of Congress keeps them (Debian's iso-codes 4.15), own
-// names from Unicode's CLDR 47, those of the most read ones also as German, French, Spanish,
-// Italian, Dutch and Estonian tables write them. ASCII letters are small here; others as people
-// begin a word.
+// One line per language that has an ISO 639-1 code: that code, the ISO 639-2 codes (terminologic,
+// then bibliographic if different), the English names, and the native names with and without
+// accents. Common languages also have their German, French, Spanish, Italian, Dutch and Estonian
+// names. Lookup lowercases only ASCII, so names that start with another letter are also listed
+// capitalized.
+// Sources: ISO 639-1 and 639-2 from the Library of Congress (Debian's iso-codes 4.15); native and
+// translated names from Unicode CLDR 47.
 constexpr std::string_view kLanguages = R"(
 aa|aar|afar|qafar
 ab|abk|abkhazian|Аԥсшәа|аԥсшәа
@@ -200,7 +201,8 @@ zh|zho|chi|chinese|中文|mandarin|chinesisch|chinois|chino|cinese|chinees|hiina
 zu|zul|zulu|isizulu
 )";
 
-// ISO 639-2, where 639-1 has none. und: not known; mul: several; zxx: no words.
+// ISO 639-2 codes without an ISO 639-1 equivalent, including und (undetermined), mul (multiple
+// languages) and zxx (no linguistic content).
 constexpr std::string_view kThreeLettersOnly = R"(
 ace ach ada ady afa afh ain akk ale alg alt ang anp apa arc arn arp art arw ast ath aus awa bad
 bai bal ban bas bat bej bem ber bho bik bin bla bnt bra btk bua bug byn cad cai car cau ceb cel
@@ -219,7 +221,7 @@ was wen xal yao yap ypk zap zbl zen zgh znd zun zxx zza
 
 using Codes = std::unordered_map<std::string_view, std::string_view>;
 
-// Takes the part before the next `separator` off the front.
+// Removes the text up to and including the next `separator` and returns it without the separator.
 std::string_view take(std::string_view& text, char separator) {
   const size_t end = text.find(separator);
   const std::string_view part = text.substr(0, end);
@@ -250,7 +252,7 @@ std::optional<std::string> language_code(std::string_view text) {
   std::string name = base::clean_text(text);
   for (char& c : name)
     if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  // Of "en-GB" and "pt_BR" the language alone.
+  // Drops the region or script subtag, as in "en-GB" and "pt_BR".
   if (const size_t end = name.find_first_of("-_"); end == 2 || end == 3) name.resize(end);
   const auto found = codes.find(name);
   if (found == codes.end()) return std::nullopt;

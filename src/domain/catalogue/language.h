@@ -6,9 +6,10 @@
 
 namespace bookstore::catalogue {
 
-// The one form in which the catalogue keeps a language, of any usual way to say it: "en" for "en",
-// "eng", "EN-gb", "English"; "de" for "ger", "deu", "Deutsch". Three letters where ISO 639-1 has no
-// two ("grc"). Empty: no language that ISO 639-2 knows. Cleans the text itself.
+// Normalizes a language code or name from raw input (CSV import, search filter) to the code that
+// the catalogue stores: "en" for "en", "eng", "EN-gb" and "English"; "de" for "ger", "deu" and
+// "Deutsch". Returns the ISO 639-1 code, or the ISO 639-2 code if there is no two-letter code
+// ("grc"). Returns nullopt for an unknown language. Thread-safe.
 std::optional<std::string> language_code(std::string_view text);
 
 }  // namespace bookstore::catalogue

@@ -5,7 +5,7 @@
 namespace bookstore::catalogue {
 namespace {
 
-TEST(Language, EveryUsualSpellingIsOneCode) {
+TEST(Language, NormalizesCommonSpellingsToOneCode) {
   for (const char* text :
        {"fr", "FR", " fra ", "fre", "French", "français", "Francais", "fr-CA", "fr_BE", "Français"})
     EXPECT_EQ(language_code(text), "fr") << text;
@@ -17,18 +17,18 @@ TEST(Language, EveryUsualSpellingIsOneCode) {
     EXPECT_EQ(language_code(text), "zh") << text;
 }
 
-TEST(Language, WhereThereAreNoTwoLettersItKeepsThree) {
+TEST(Language, KeepsThreeLetterCodeWithoutTwoLetterEquivalent) {
   EXPECT_EQ(language_code("grc"), "grc");
   EXPECT_EQ(language_code("MUL"), "mul");
   EXPECT_EQ(language_code("und"), "und");
 }
 
-TEST(Language, WhatIsNoneIsNotGuessed) {
+TEST(Language, RejectsUnknownLanguages) {
   for (const char* text : {"", " ", "xx", "qqq", "e", "Klingonese", "en de", "|", "1"})
     EXPECT_EQ(language_code(text), std::nullopt) << text;
 }
 
-TEST(Language, ItsOwnAnswerIsRead) {
+TEST(Language, NormalizationIsIdempotent) {
   for (const char* text : {"eng", "Norwegian", "Bokmål", "sr", "Српски", "haw", "Irish"}) {
     const auto code = language_code(text);
     ASSERT_TRUE(code) << text;

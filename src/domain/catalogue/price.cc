@@ -8,9 +8,9 @@
 namespace bookstore::catalogue {
 namespace {
 
-constexpr size_t kDigitsMax = 12;  // of the whole number; nothing overflows
+constexpr size_t kDigitsMax = 12;  // Limit for the integer part; prevents overflow.
 
-// Signs of money and the currencies that use them (Unicode's CLDR 47).
+// A currency symbol and the space-separated codes of the currencies that use it (Unicode CLDR 47).
 struct Sign {
   std::string_view sign;
   std::string_view currencies;
@@ -45,7 +45,8 @@ std::string capitals(std::string_view text) {
   return code;
 }
 
-// The currencies that a text beside a number may mean; empty: it is no money.
+// Returns the currencies that `text` may denote, or an empty view if it is neither a symbol nor a
+// currency code. `code` is `text` in upper case.
 std::string_view currencies_of(const std::string& text, const std::string& code) {
   for (const Sign& sign : kSigns)
     if (sign.sign == text) return sign.currencies;
@@ -68,7 +69,8 @@ struct Number {
   std::string fraction;
 };
 
-// "1 234", "1'234": digits in groups of three behind the first, one kind of mark between them.
+// Parses an integer with optional thousands separators ("1 234", "1'234") into `digits`. All
+// separators must be the same, and every group after the first must have three digits.
 bool read_groups(std::string_view text, std::string& digits) {
   const size_t first = std::min(text.find_first_not_of("0123456789"), text.size());
   if (first == 0 || (first > 3 && first < text.size())) return false;
@@ -82,7 +84,8 @@ bool read_groups(std::string_view text, std::string& digits) {
   return digits.size() <= kDigitsMax;
 }
 
-// Where the decimals begin: npos when there are none.
+// Returns the position of the decimal separator, npos if there is none, or an error message if it
+// could also be a thousands separator. `decimals` is the currency's number of decimal places.
 std::variant<size_t, std::string> find_decimals(std::string_view text, int decimals) {
   const size_t last = text.find_last_of(".,");
   if (last == std::string_view::npos) return last;
@@ -93,7 +96,7 @@ std::variant<size_t, std::string> find_decimals(std::string_view text, int decim
     return last;
   if (decimals == 0) return std::string_view::npos;
   const std::string whole(text.substr(0, last)), rest(text.substr(last + 1));
-  return "may be " + whole + "." + rest.substr(0, 2) + " or " + whole + rest +
+  return "could mean " + whole + "." + rest.substr(0, 2) + " or " + whole + rest +
          ": write it with two decimals";
 }
 
@@ -102,10 +105,10 @@ std::variant<Number, std::string> read_number(std::string_view text, int decimal
   if (const auto* unclear = std::get_if<std::string>(&found)) return *unclear;
   const size_t point = std::get<size_t>(found);
   Number number;
-  if (!read_groups(text.substr(0, point), number.whole)) return "is no price such as 12.50";
+  if (!read_groups(text.substr(0, point), number.whole)) return "is not a valid price; write it like 12.50";
   if (point != std::string_view::npos) number.fraction = text.substr(point + 1);
   if (!std::all_of(number.fraction.begin(), number.fraction.end(), base::is_digit))
-    return "is no price such as 12.50";
+    return "is not a valid price; write it like 12.50";
   return number;
 }
 
@@ -125,7 +128,7 @@ std::variant<base::Money, std::string> read_price(std::string_view text,
   replace_all(cleaned, "’", "'");
   const auto first = std::find_if(cleaned.begin(), cleaned.end(), base::is_digit);
   const auto last = std::find_if(cleaned.rbegin(), cleaned.rend(), base::is_digit).base();
-  if (first == cleaned.end()) return "is no price such as 12.50";
+  if (first == cleaned.end()) return "is not a valid price; write it like 12.50";
 
   std::string code(currency);
   std::string after = trimmed({last, cleaned.end()});
@@ -136,15 +139,15 @@ std::variant<base::Money, std::string> read_price(std::string_view text,
     if (beside.empty()) continue;
     const std::string named = capitals(beside);
     const std::string_view currencies = currencies_of(beside, named);
-    if (currencies.empty()) return "is no price such as 12.50";
+    if (currencies.empty()) return "is not a valid price; write it like 12.50";
     if (code.empty() && currencies.size() == 3) code = currencies;
-    if (code.empty()) return "does not say which currency '" + beside + "' is";
+    if (code.empty()) return "has the ambiguous currency symbol '" + beside + "'; use a currency code";
     if (currencies.find(code) == std::string_view::npos)
       return "is in '" + beside + "', but the currency is " + code;
   }
   if (code.empty())
-    return "names no currency, and nothing else in its row does: say it for the whole table "
-           "(--currency EUR, or the field on the console's page)";
+    return "has no currency; add one to the row, or set it for the whole file "
+           "(--currency EUR, or the currency field in the console)";
 
   const auto decimals = static_cast<size_t>(base::currency_decimals(code).value_or(2));
   auto read = read_number({first, last}, static_cast<int>(decimals));
@@ -153,7 +156,7 @@ std::variant<base::Money, std::string> read_price(std::string_view text,
   while (number.fraction.size() > decimals && number.fraction.back() == '0')
     number.fraction.pop_back();
   if (number.fraction.size() > decimals)
-    return "has more than the " + std::to_string(decimals) + " decimals of " + code;
+    return "has too many decimals; " + code + " allows " + std::to_string(decimals);
   number.fraction.resize(decimals, '0');
   return base::Money{code, std::stoll(number.whole + number.fraction)};
 }

@@ -9,15 +9,17 @@
 
 namespace bookstore::catalogue {
 
-inline constexpr int64_t kPriceMinorMax = 100'000'000;  // of one copy of a book
+// Parsing of prices and currencies as they appear in booksellers' CSV files.
 
-// The ISO 4217 code that a person wrote: "EUR", "eur", "€". Empty: none that exists, or a sign that
-// several currencies share ("$").
+inline constexpr int64_t kPriceMinorMax = 100'000'000;  // Highest unit price, in minor units.
+
+// Parses a currency code or symbol ("EUR", "eur", "€") and returns its ISO 4217 code. Returns
+// nullopt for an unknown currency or a symbol that several currencies share ("$").
 std::optional<std::string> read_currency(std::string_view text);
 
-// A price as people write it: "12.50", "12,50", "€ 12.50", "1.234,50", "1 234.50 EUR". `currency`
-// is what another column says, or empty; then the price must name it. What may mean two things
-// ("12.500") is none: the answer is then a sentence for whoever wrote it. Cleans the text itself.
+// Parses a price from raw input such as "12.50", "12,50", "€ 12.50", "1.234,50" or "1 234.50 EUR".
+// `currency` is the expected ISO 4217 code; if it is empty, `text` must specify the currency.
+// Returns an error message for the bookseller if the price is invalid or ambiguous ("12.500").
 std::variant<base::Money, std::string> read_price(std::string_view text, std::string_view currency);
 
 }  // namespace bookstore::catalogue

@@ -12,7 +12,7 @@ int64_t minor(std::string_view text, std::string_view currency = "EUR") {
   return money == nullptr ? -1 : money->minor;
 }
 
-TEST(Price, AsPeopleWriteIt) {
+TEST(Price, ParsesCommonNotations) {
   for (const char* text :
        {"1234.50", "1234,50", "1.234,50", "1,234.50", "1 234,50", "1'234.50", "1’234.50", "1234.5",
         "1234.5000", "€1234.50", "1234,50 €", "EUR 1234.50", " 1234.50 eur ", "€ 1.234,50 EUR",
@@ -24,7 +24,7 @@ TEST(Price, AsPeopleWriteIt) {
   EXPECT_EQ(minor("1.234.567,00"), 123'456'700);
 }
 
-TEST(Price, EachCurrencyHasItsDecimals) {
+TEST(Price, UsesDecimalPlacesOfCurrency) {
   EXPECT_EQ(minor("1,200", "JPY"), 1'200);
   EXPECT_EQ(minor("1200.00", "JPY"), 1'200);
   EXPECT_EQ(minor("3.500", "KWD"), 3'500);
@@ -32,15 +32,15 @@ TEST(Price, EachCurrencyHasItsDecimals) {
   EXPECT_EQ(minor("1200.50", "JPY"), -1);
 }
 
-TEST(Price, WhatMayMeanTwoThingsIsNotGuessed) {
+TEST(Price, RejectsAmbiguousAndMalformedPrices) {
   EXPECT_EQ(std::get<std::string>(read_price("12.500", "EUR")),
-            "may be 12.50 or 12500: write it with two decimals");
+            "could mean 12.50 or 12500: write it with two decimals");
   for (const char* text : {"1,234", "12.345.6", "1.23.456", "12..50", "12.505", "-12.50", "free",
                            "", "12.50 USD", "$12.50", "12.50 per piece", "1.2e3", "1,2,3", "12 50"})
     EXPECT_EQ(minor(text), -1) << text;
 }
 
-TEST(Price, MayNameItsCurrencyItself) {
+TEST(Price, ParsesCurrencyFromPriceText) {
   EXPECT_EQ(std::get<base::Money>(read_price("£ 9.99", "")), (base::Money{"GBP", 999}));
   EXPECT_EQ(std::get<base::Money>(read_price("249 Kč", "")), (base::Money{"CZK", 24'900}));
   EXPECT_EQ(minor("$9.99", "CAD"), 999);
@@ -52,7 +52,7 @@ TEST(Price, MayNameItsCurrencyItself) {
   EXPECT_EQ(read_currency("EURO"), std::nullopt);
 }
 
-RC_GTEST_PROP(Price, IsReadBackInEveryNotation, ()) {
+RC_GTEST_PROP(Price, RoundTripsWithEverySeparator, ()) {
   const int64_t cents = *rc::gen::inRange<int64_t>(1, 99'999'999);
   const std::string whole = std::to_string(cents / 100);
   const std::string two = std::to_string(100 + cents % 100).substr(1);
@@ -65,7 +65,7 @@ RC_GTEST_PROP(Price, IsReadBackInEveryNotation, ()) {
   }
 }
 
-RC_GTEST_PROP(Price, AnyTextIsAPriceOrASentence, (const std::string& text)) {
+RC_GTEST_PROP(Price, ArbitraryTextYieldsPriceOrErrorMessage, (const std::string& text)) {
   const auto price = read_price(text, "EUR");
   if (const auto* wrong = std::get_if<std::string>(&price)) RC_ASSERT(!wrong->empty());
 }

@@ -21,13 +21,13 @@ namespace {
 #define BY_TITLE "b.title COLLATE \"C\", b.book_id COLLATE \"C\""
 #define LAST_TITLE "last.title COLLATE \"C\", last.book_id COLLATE \"C\""
 
-// The first column of an order, and books that have the same in it by title: an index gives the
-// former, and few have the same price or year.
+// Pagination statements for one sort order. They sort by `column` and break ties by title and id.
+// An index provides the first key, and few books share a price or year.
 struct Pages {
-  FilteredStatement by_number;  // $1: how many, $2: after how many
-  FilteredStatement after;      // $1: how many, $2: after which
+  FilteredStatement by_number;  // $1: limit, $2: offset.
+  FilteredStatement after;  // $1: limit, $2: id of the last book of the previous page.
 
-  // Down: from the greatest on; `column` is empty in an order by title alone.
+  // `column` is empty when sorting by title only.
   Pages(const std::string& column, bool down)
       : by_number("SELECT " BOOK_COLUMNS "FROM catalogue.book b WHERE true FILTERS ORDER BY " +
                       order(column, down) + " LIMIT $1 OFFSET $2",
@@ -39,7 +39,7 @@ struct Pages {
             "b", 3) {}
 
  private:
-  // Of `table`; books whose year nobody knows come last, whichever way.
+  // Returns the sort expression for `table`. Books without a year sort last in both directions.
   static std::string value(const std::string& table, const std::string& column, bool down) {
     if (column != "year") return table + "." + column;
     return "coalesce(" + table + ".year, " + (down ? "-9999)" : "9999)");
@@ -90,7 +90,7 @@ constexpr postgres::Statement kPrices{
     "SELECT b.book_id, b.title, b.price_minor, b.currency, s.free FROM catalogue.book b "
     "LEFT JOIN inventory.published_stock s USING (book_id) WHERE b.book_id = ANY($1::text[])"};
 
-// The number is this file's: 'book' in ASCII.
+// Serializes catalogue writers. The lock key is "book" in ASCII.
 constexpr postgres::Statement kOneImporter{"SELECT pg_advisory_xact_lock(1651470187)"};
 
 constexpr postgres::Statement kUpsert{
@@ -106,7 +106,8 @@ constexpr postgres::Statement kUpsert{
     "  $7::text[], $8::text[], $9::bigint[], $10::text[], $11::bigint[]) "
     "  AS row(book_id, isbn13, title, authors, year, language, subjects, description, "
     "   price_minor, currency, stock)) made "
-    // Left out before it is inserted: the words of a book for the search are costly to compute.
+    // Filters out unchanged books before the insert, because the search vector is expensive to
+    // compute.
     "WHERE NOT EXISTS (SELECT FROM catalogue.book same "
     " WHERE same.book_id = made.book_id AND same.book_id = ANY($1::text[]) "
     " AND (same.isbn13, same.title, same.authors, same.year, same.language, same.subjects,"
@@ -129,7 +130,7 @@ constexpr postgres::Statement kRenew{
 
 constexpr postgres::Statement kNotify{"SELECT pg_notify('catalogue_changed', $1::text)"};
 
-// "NAME 300 450"
+// Parses the `cover` column of BOOK_COLUMNS: "NAME WIDTH HEIGHT".
 std::optional<CoverPicture> read_cover(const std::optional<std::string>& text) {
   if (!text) return std::nullopt;
   std::istringstream fields(*text);
@@ -165,7 +166,7 @@ std::string join(const std::vector<std::string>& items) {
   return text;
 }
 
-// The columns of kUpsert's arrays.
+// Books transposed into the array parameters of kUpsert.
 struct UpsertColumns {
   std::vector<std::string> ids, isbns, titles, authors, languages, subjects, descriptions,
       currencies;
@@ -174,12 +175,12 @@ struct UpsertColumns {
   explicit UpsertColumns(std::span<const Book> books) {
     std::set<std::string_view> seen;
     for (const Book& book : books) {
-      BOOKSTORE_CHECK(seen.insert(book.id).second, "twice in one upsert: ", book.id);
+      BOOKSTORE_CHECK(seen.insert(book.id).second, "duplicate book id in upsert: ", book.id);
       ids.push_back(book.id);
       isbns.push_back(book.isbn13.value_or(""));
       titles.push_back(book.title);
       authors.push_back(join(book.authors));
-      years.push_back(book.year.value_or(0));  // there was no year 0
+      years.push_back(book.year.value_or(0));  // There is no year 0, so 0 encodes NULL.
       languages.push_back(book.language);
       subjects.push_back(join(book.subjects));
       descriptions.push_back(book.description);
@@ -216,8 +217,8 @@ void sort_books(std::vector<ListedBook>& books, Sort sort) {
 absl::StatusOr<Page> Store::list(const BrowseRequest& request, base::Deadline deadline) {
   const size_t limit = request.limit;
   const std::string& cursor = request.cursor;
-  BOOKSTORE_CHECK(limit >= 1 && limit <= kPageMax && request.page >= 1, "limit ", limit);
-  // One more tells whether a page follows.
+  BOOKSTORE_CHECK(limit >= 1 && limit <= kPageMax && request.page >= 1, "limit or page out of range; limit ", limit);
+  // Fetches one extra row to detect whether there is a next page.
   std::vector<postgres::Param> params = {static_cast<int64_t>(limit + 1)};
   if (cursor.empty()) {
     params.emplace_back(static_cast<int64_t>((request.page - 1) * limit));
@@ -230,7 +231,8 @@ absl::StatusOr<Page> Store::list(const BrowseRequest& request, base::Deadline de
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
                              pool_.query(statement(request.filters), std::move(params), deadline));
   if (!cursor.empty() && rows.empty()) {
-    // What followed may be sold or gone by now; a book that never was gave no cursor.
+    // An empty page is valid because the remaining books may have sold out or been deleted. The
+    // cursor is invalid only if its book does not exist.
     BOOKSTORE_ASSIGN_OR_RETURN(const auto last, get_all({cursor}, deadline));
     if (last.empty()) return absl::InvalidArgumentError("unknown cursor");
   }
@@ -247,7 +249,7 @@ absl::StatusOr<Page> Store::list(const BrowseRequest& request, base::Deadline de
 
 absl::StatusOr<ListedBook> Store::get(const std::string& book_id, base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(auto books, get_all({book_id}, deadline));
-  if (books.empty()) return absl::NotFoundError("no such book");
+  if (books.empty()) return absl::NotFoundError("book not found");
   return std::move(books.front());
 }
 

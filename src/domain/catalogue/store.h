@@ -17,22 +17,22 @@ namespace bookstore::catalogue {
 
 struct ListedBook {
   Book book;
-  int64_t revision = 0;  // of this book; the ETag
+  int64_t revision = 0;  // Increases whenever the book changes; used as the ETag.
 };
 
 struct Page {
   std::vector<ListedBook> books;
-  std::string next_cursor;  // empty on the last page
+  std::string next_cursor;  // Empty on the last page.
 };
 
-// In an order that list() has; Sort::kUsual leaves them as they are.
+// Sorts `books` in the same order as Store::list(). Sort::kDefault leaves the order unchanged.
 void sort_books(std::vector<ListedBook>& books, Sort sort);
 
-// What checkout needs of a book.
+// The data of a book that checkout needs for pricing.
 struct Price {
   std::string title;
   base::Money price;
-  std::optional<int64_t> available;  // copies that can be sold now, as inventory publishes them
+  std::optional<int64_t> available;  // Free copies according to inventory.published_stock.
 };
 
 struct UpsertReport {
@@ -41,45 +41,48 @@ struct UpsertReport {
   int64_t unchanged = 0;
 };
 
-// Books and prices in PostgreSQL (schema catalogue). Any thread; blocks in the database.
+// Reads and writes books and prices in PostgreSQL (schema catalogue). Used by the catalogue API,
+// checkout and the importer. `pool` must outlive the store. Thread-safe. Calls block on the
+// database.
 class Store {
  public:
   explicit Store(postgres::Pool& pool) : pool_(pool) {}
 
-  // The books that pass the filters, in the order asked for; the question is not looked at. Beyond
-  // the end there are none. InvalidArgument: a cursor that no page gave.
+  // Returns one page of the books that match `request.filters`, sorted by `request.sort`. Ignores
+  // `request.query`. A page past the end is empty. Returns InvalidArgument if the cursor is not the
+  // id of an existing book.
   absl::StatusOr<Page> list(const BrowseRequest& request, base::Deadline deadline);
-  // NotFound.
+  // Returns the book, or NotFound.
   absl::StatusOr<ListedBook> get(const std::string& book_id, base::Deadline deadline);
-  // Those that exist, in no particular order.
+  // Returns the books in unspecified order, omitting unknown ids.
   absl::StatusOr<std::vector<ListedBook>> get_all(const std::vector<std::string>& book_ids,
                                                   base::Deadline deadline);
-  // Asks for prices in the caller's batch; read_prices reads the result at the index returned, by
-  // id; unknown books are absent.
+  // Adds a price lookup to `batch` and returns the index of its result.
   static size_t add_prices(postgres::Batch& batch, const std::vector<std::string>& book_ids);
+  // Parses the result of add_prices() into a map by book id. Unknown books are absent.
   static std::map<std::string, Price> read_prices(const postgres::Result& rows);
 
-  // The books that have one of these ids or ISBNs, by id, for an importer: nobody else changes them
-  // until the transaction ends.
+  // Returns the books that have one of `book_ids` or `isbns`, sorted by id. Takes the import lock,
+  // so no other importer can change them until `transaction` ends.
   static absl::StatusOr<std::vector<Book>> known(postgres::Transaction& transaction,
                                                  const std::vector<std::string>& book_ids,
                                                  const std::vector<std::string>& isbns);
 
-  // Inserts new books and changes those that differ; equal ones are not touched. Part of the
-  // caller's transaction, so that the importer can change the stock in the same one. Listeners of
-  // catalogue_changed are told at commit. Ids must differ (CHECKed); one importer works at a time,
-  // the next waits: revisions become visible in their order.
+  // Inserts new books and updates those that differ; identical books are not written. Runs in the
+  // caller's transaction so that the importer can update stock atomically with the books. Notifies
+  // catalogue_changed on commit. Ids must be unique (CHECKed). The import lock serializes writers,
+  // so revisions become visible in increasing order.
   static absl::StatusOr<UpsertReport> upsert(postgres::Transaction& transaction,
                                              std::span<const Book> books);
-  // The same in a transaction of its own.
+  // Like the overload above, but runs in its own transaction.
   absl::StatusOr<UpsertReport> upsert(std::span<const Book> books, base::Deadline deadline);
 
-  // Gives a book a new revision, as part of the caller's transaction: what is shown of it has
-  // changed elsewhere.
+  // Assigns a new revision to a book in the caller's transaction. Call it when data that is served
+  // with the book but stored elsewhere, such as its cover, has changed. Ignores an unknown id.
   static absl::Status renew(postgres::Transaction& transaction, const std::string& book_id);
 
-  // Brings what KeywordSearch knows of the words of all books up to date, after an import: some
-  // 10 µs a book. Readers do not wait.
+  // Rebuilds the vocabulary that KeywordSearch uses (materialized view catalogue.word). Call it
+  // after an import. Takes about 10 µs per book and does not block readers.
   absl::Status refresh_words(base::Deadline deadline);
 
  private:

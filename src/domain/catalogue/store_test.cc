@@ -43,7 +43,7 @@ class CatalogueStore : public testing::Test {
   static Store store() { return Store(database().pool()); }
 };
 
-TEST_F(CatalogueStore, WhatWasWrittenIsRead) {
+TEST_F(CatalogueStore, GetReturnsUpsertedBook) {
   Book written = book("bk_1", "Émile, ou De l'éducation \"quoted\", {braced}");
   written.authors = {"Jean-Jacques Rousseau", "N\\N"};
   written.isbn13 = "9780261103573";
@@ -54,7 +54,7 @@ TEST_F(CatalogueStore, WhatWasWrittenIsRead) {
   EXPECT_EQ(store().get("bk_2", deadline()).status().code(), absl::StatusCode::kNotFound);
 }
 
-TEST_F(CatalogueStore, AnImportTwiceChangesNothing) {
+TEST_F(CatalogueStore, RepeatedUpsertChangesNothing) {
   std::vector<Book> books = {book("a", "A"), book("b", "B"), book("c", "C")};
   for (Book& each : books) each.authors = {"One"};
   EXPECT_EQ(upsert(books).inserted, 3);
@@ -71,14 +71,14 @@ TEST_F(CatalogueStore, AnImportTwiceChangesNothing) {
   EXPECT_GT(store().get("b", deadline())->revision, before->revision);
 }
 
-TEST_F(CatalogueStore, PagesVisitEveryBookOnceInEachOrder) {
+TEST_F(CatalogueStore, PaginationVisitsEveryBookOnceInEachSortOrder) {
   std::vector<Book> books;
   for (int at = 0; at < 23; ++at) {
-    // Equal titles, prices and years on purpose: the title and then the id must break the tie.
+    // Titles, prices and years repeat so that the title and then the id must break ties.
     books.push_back(book("bk_" + std::to_string(100 + at), "Title " + std::to_string(at % 4)));
     books.back().price.minor = 1'000 + at % 3;
     books.back().year = 1'950 + at % 5;
-    if (at % 7 == 0) books.back().year.reset();  // last, whichever way
+    if (at % 7 == 0) books.back().year.reset();  // Sorts last in both directions.
   }
   upsert(books);
   using Place = std::tuple<int64_t, std::string, std::string>;
@@ -121,12 +121,12 @@ TEST_F(CatalogueStore, PagesVisitEveryBookOnceInEachOrder) {
       EXPECT_EQ(seen.size(), books.size()) << "limit " << limit;
       EXPECT_TRUE(std::is_sorted(seen.begin(), seen.end())) << "limit " << limit;
       EXPECT_EQ(std::adjacent_find(seen.begin(), seen.end()), seen.end()) << "limit " << limit;
-      EXPECT_EQ(by_number, seen) << "pages by their numbers show the same";
+      EXPECT_EQ(by_number, seen) << "offset and cursor pagination must agree";
     }
   }
 }
 
-TEST_F(CatalogueStore, TitlesAreAlsoListedFromTheLastOn) {
+TEST_F(CatalogueStore, ListsTitlesInDescendingOrder) {
   upsert({book("a", "A"), book("b", "B"), book("c", "C")});
   const auto first = store().list({.sort = Sort::kTitleDown, .limit = 2}, deadline());
   ASSERT_TRUE(first.ok()) << first.status();
@@ -137,7 +137,7 @@ TEST_F(CatalogueStore, TitlesAreAlsoListedFromTheLastOn) {
   EXPECT_EQ(last->books.front().book.id, "a");
 }
 
-TEST_F(CatalogueStore, APageBeyondTheEndIsEmpty) {
+TEST_F(CatalogueStore, PagePastEndIsEmpty) {
   upsert({book("a", "A")});
   for (const size_t number : {2, 1'000'000}) {
     const auto page = store().list({.page = number}, deadline());
@@ -146,7 +146,7 @@ TEST_F(CatalogueStore, APageBeyondTheEndIsEmpty) {
   }
 }
 
-TEST_F(CatalogueStore, FiltersLeaveOutWhatDoesNotMatchAllOfThem) {
+TEST_F(CatalogueStore, ListReturnsOnlyBooksMatchingAllFilters) {
   std::vector<Book> books;
   for (int at = 0; at < 24; ++at) {
     Book each = book("bk_" + std::to_string(100 + at), "Title");
@@ -174,7 +174,7 @@ TEST_F(CatalogueStore, FiltersLeaveOutWhatDoesNotMatchAllOfThem) {
   EXPECT_EQ(count({}), 24u);
   EXPECT_EQ(count({.language = "fr"}), 12u);
   EXPECT_EQ(count({.subject = "sea"}), 8u);
-  EXPECT_EQ(count({.subject = "SÉA"}), 8u) << "menus write capitals, keyboards no accents";
+  EXPECT_EQ(count({.subject = "SÉA"}), 8u) << "the subject filter ignores case and accents";
   EXPECT_EQ(count({.price_minor_max = 1'005}), 6u);
   for (const char* name :
        {"P. D. Müller-Årud", "muller-arud", "Müller-Årud, P.D.", "PD MULLER ARUD"})
@@ -182,7 +182,7 @@ TEST_F(CatalogueStore, FiltersLeaveOutWhatDoesNotMatchAllOfThem) {
   EXPECT_EQ(count({.author = "Ann Muller"}), 0u);
   EXPECT_EQ(count({.author = "..."}), 0u);
   EXPECT_EQ(count({.language = "en", .subject = "war", .price_minor_max = 1'010}), 2u);
-  EXPECT_EQ(count({.in_stock = true}), 0u) << "inventory knows none of them";
+  EXPECT_EQ(count({.in_stock = true}), 0u) << "no book has a stock row yet";
   ASSERT_TRUE(database()
                   .pool()
                   .query({"SELECT inventory.import_stock(ARRAY['bk_100', 'bk_101', 'bk_102'], "
@@ -193,20 +193,20 @@ TEST_F(CatalogueStore, FiltersLeaveOutWhatDoesNotMatchAllOfThem) {
   EXPECT_EQ(count({.language = "en", .in_stock = true}), 1u);
 }
 
-TEST_F(CatalogueStore, APageAfterTheLastMatchIsEmptyAndNoError) {
+TEST_F(CatalogueStore, CursorAtLastBookReturnsEmptyPage) {
   upsert({book("a", "A"), book("b", "B")});
   const auto page = store().list({.cursor = "b"}, deadline());
   ASSERT_TRUE(page.ok()) << page.status();
   EXPECT_TRUE(page->books.empty());
 }
 
-TEST_F(CatalogueStore, ACursorNobodyGaveIsRefused) {
+TEST_F(CatalogueStore, RejectsUnknownCursor) {
   upsert({book("a", "A")});
   EXPECT_EQ(store().list({.cursor = "made-up"}, deadline()).status().code(),
             absl::StatusCode::kInvalidArgument);
 }
 
-TEST_F(CatalogueStore, PricesLeaveOutUnknownBooks) {
+TEST_F(CatalogueStore, PriceLookupOmitsUnknownBooks) {
   upsert({book("a", "A"), book("b", "B")});
   auto lease = database().pool().acquire(deadline());
   ASSERT_TRUE(lease.ok()) << lease.status();
@@ -220,12 +220,12 @@ TEST_F(CatalogueStore, PricesLeaveOutUnknownBooks) {
   EXPECT_EQ(prices.at("b").price, (base::Money{"EUR", 1000}));
 }
 
-TEST_F(CatalogueStore, ListenersHearOfAChangeAndNotOfNothing) {
+TEST_F(CatalogueStore, UpsertNotifiesListenersOnlyOnChange) {
   auto listener = postgres::Listener::open(database().conninfo(), {"catalogue_changed"},
                                            database().clock(), deadline());
   ASSERT_TRUE(listener.ok()) << listener.status();
   upsert({book("a", "A")});
-  upsert({book("a", "A")});  // changes nothing: silent
+  upsert({book("a", "A")});  // Unchanged, so there is no notification.
   upsert({book("a", "A changed")});
   const auto first = (*listener)->wait(deadline());
   const auto second = (*listener)->wait(deadline());

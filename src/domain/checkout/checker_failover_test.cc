@@ -1,4 +1,4 @@
-// Whole checkouts where verification and fraud detection have two instances each.
+// End-to-end checkout tests with two instances each of verification and fraud detection.
 #include <algorithm>
 #include <array>
 #include <atomic>
@@ -25,7 +25,7 @@ class TwoOfEach : public RunnerTest {
     start_platform(kRequestMs, kThreads, /*two_checkers=*/true);
   }
 
-  // Gives each instance its answers; they know which one they are, 0 or 1.
+  // Applies `change` to the handlers of both instances, passing the instance's index (0 or 1).
   void set_both(const std::function<void(FakeServices::Answers&, size_t)>& change) {
     const std::array<FakeServices*, 2> both = {&platform_->services, platform_->second.get()};
     for (size_t instance = 0; instance < both.size(); ++instance)
@@ -35,16 +35,16 @@ class TwoOfEach : public RunnerTest {
     const std::lock_guard lock(mutex_);
     asked_[service][order_id].insert(instance);
   }
-  // Of an order's row: "verification=127.0.0.1:7101".
+  // Returns the `instances` column of the first order, e.g. "verification=127.0.0.1:7101".
   static std::vector<std::string> instances_in_row() {
     return sql("SELECT instances FROM orders.orders")[0].texts("instances");
   }
 
-  std::mutex mutex_;  // guards asked_
+  std::mutex mutex_;  // Guards instances_called_.
   std::map<std::string, std::map<std::string, std::set<size_t>>> asked_;
 };
 
-TEST_F(TwoOfEach, AnOrderStaysWhereItsInitWentAndBothHaveWork) {
+TEST_F(TwoOfEach, OrderSticksToItsInitInstanceAndLoadIsSpread) {
   set_both([this](FakeServices::Answers& answers, size_t instance) {
     answers.billing = [this, instance](rpc::ServerCall& call, const auto&) {
       note("verification", call.order().order_id, instance);
@@ -76,8 +76,8 @@ TEST_F(TwoOfEach, AnOrderStaysWhereItsInitWentAndBothHaveWork) {
   EXPECT_EQ(platform_->runner.counters().begun_anew, 0u);
 }
 
-// The first that is asked for a card's address or a score dies over it.
-TEST_F(TwoOfEach, WhenAnInstanceDiesInTheMiddleItsPartBeginsAnewAtTheOther) {
+// The first instance that receives a billing check or a score request fails from then on.
+TEST_F(TwoOfEach, StepsRestartOnOtherInstanceAfterFailure) {
   std::atomic<int> dead_verification{-1}, dead_fraud{-1};
   const auto dies = [](std::atomic<int>& dead, size_t instance) {
     int nobody = -1;
@@ -101,21 +101,21 @@ TEST_F(TwoOfEach, WhenAnInstanceDiesInTheMiddleItsPartBeginsAnewAtTheOther) {
       return reply;
     };
   });
-  // So large that without fraud detection a person would have to look at it.
+  // The amount is large enough to need manual review if fraud detection is unavailable.
   const Answer answer = checkout(cart(20));
   EXPECT_EQ(answer.status, 202) << answer.body;
   EXPECT_EQ(text(parse(answer), "status"), "accepted");
   EXPECT_THAT(answer.body, testing::HasSubstr(R"("degraded":[])"));
   EXPECT_EQ(platform_->runner.counters().begun_anew, 2u);
-  EXPECT_THAT(instances_in_row(), SizeIs(5)) << "two and two, and suggestions: all are cleaned up";
+  EXPECT_THAT(instances_in_row(), SizeIs(5)) << "2 verification, 2 fraud and 1 suggestions instance";
   platform_->runner.start_workers();
   const auto by = deadline();
   while (platform_->runner.counters().cleaned_up == 0) ASSERT_FALSE(by.passed(platform_->clock));
   EXPECT_EQ(count("orders.cleanup_pending"), 0);
 }
 
-// Frozen, not dead: nothing says so but the time that passes.
-TEST_F(TwoOfEach, AnInstanceThatIsSilentCostsItsOrderADeadlineAndNoMore) {
+// The instance hangs instead of failing, so only the call's deadline detects it.
+TEST_F(TwoOfEach, UnresponsiveInstanceCostsOneCallTimeout) {
   resilience::FailurePolicy policy;
   policy.calls[{"verification", resilience::Work::kCheckout}].deadline_ms = 1'000;
   resilience::PolicyInForce::of_process().use(policy);
@@ -132,11 +132,11 @@ TEST_F(TwoOfEach, AnInstanceThatIsSilentCostsItsOrderADeadlineAndNoMore) {
   EXPECT_EQ(checkout().status, 202);
   EXPECT_EQ(platform_->runner.counters().begun_anew, 1u);
   release.count_down();
-  platform_.reset();  // the latch must outlive the handlers
+  platform_.reset();  // The latch must outlive the handlers.
   resilience::PolicyInForce::of_process().use({});
 }
 
-TEST_F(TwoOfEach, WithoutEitherVerificationTheAnswerIsAsHonestAsWithOne) {
+TEST_F(TwoOfEach, Returns503WhenAllVerificationInstancesAreDown) {
   set_both([](FakeServices::Answers& answers, size_t) {
     answers.billing = [](rpc::ServerCall&, const auto&) { return down(); };
   });
@@ -146,8 +146,9 @@ TEST_F(TwoOfEach, WithoutEitherVerificationTheAnswerIsAsHonestAsWithOne) {
   EXPECT_NE(header(answer, "Retry-After"), "");
 }
 
-// Each counts the orders that it knows, and neither knows whose this was.
-TEST_F(TwoOfEach, BothFraudDetectionsHearOfARefusedCard) {
+// Each instance counts only the orders it scored, and the reporter does not track which one that
+// was.
+TEST_F(TwoOfEach, DeclineIsReportedToAllFraudInstances) {
   std::latch heard(2);
   set_both([&](FakeServices::Answers& answers, size_t) {
     answers.report = [&](rpc::ServerCall&, const auto&) {

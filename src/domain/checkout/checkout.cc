@@ -19,14 +19,15 @@ using executor_client::SubmitResult;
 using orders::KeyVerdict;
 using telemetry::Level;
 
-// A request that keeps losing compares is told to come back instead of going round for ever.
+// A request that loses this many compare-and-set races gets `in_progress` instead of looping.
 constexpr int kRoundsMax = 3;
 
-// Of a request's time, kept for the outcome and the Submit: long enough for a leader to be elected.
+// Share of the request timeout reserved for storing the outcome and for the Submit. It is long
+// enough for a leader election.
 constexpr base::DurationMs kConcludingPercent = 35;
 
 constexpr std::string_view kKeyForm =
-    "It is 16 to 255 printable characters that nobody else can have made: a UUID, for example.";
+        "The key must be 16 to 255 printable characters and unique to this purchase, such as a UUID.";
 
 std::vector<std::string> book_ids(const CheckoutRequest& request) {
   std::vector<std::string> ids;
@@ -42,7 +43,7 @@ std::map<std::string, PriceTag> tags_of(std::map<std::string, catalogue::Price> 
   return tags;
 }
 
-// What the shopper hears of a statement that failed; `otherwise` where nobody knows whether it did.
+// Returns the problem code for a failed statement, or `fallback` if the error has no specific code.
 std::string_view problem_of_database(const absl::Status& status, std::string_view otherwise) {
   if (postgres::disk_full(status)) return "disk_full";
   return absl::IsResourceExhausted(status) ? "overloaded" : otherwise;
@@ -73,14 +74,14 @@ Answer Checkout::run() {
   fingerprint_ = shared_.keys.fingerprint(request_.canonical_body);
   for (int round = 1; round <= kRoundsMax; ++round) {
     if (auto answer = attempt(round == 1)) return finished(*std::move(answer));
-    order_id_.clear();  // it may have lost its key meanwhile
+    order_id_.clear();  // The order may no longer own the key.
     held_ = false;
   }
   return finished(refuse("in_progress"));
 }
 
 std::optional<Answer> Checkout::attempt(bool first) {
-  // Whose purchase is it? Nearly always a new one, so its prices come with the same question.
+  // Nearly every key is new, so the prices are fetched in the same round trip.
   absl::StatusOr<Lookup> seen =
       shared_.lookups.look_up({{key_, fingerprint_}, book_ids(request_)}, deadline_);
   if (!seen.ok()) return database_failed(seen.status());
@@ -93,12 +94,12 @@ std::optional<Answer> Checkout::attempt(bool first) {
     case KeyVerdict::kReplay:
       return replay(*used);
     case KeyVerdict::kReused:
-      order_id_ = used->order_id.value;  // so that a page can show what was bought
-      return refuse("key_reused", "This purchase was made already, by order " + order_id_ +
-                                      ". Send another one with a new Idempotency-Key.");
+      order_id_ = used->order_id.value;  // Lets the client show what was bought.
+      return refuse("key_reused", "This key was already used for order " + order_id_ +
+                                      ". Use a new Idempotency-Key for a new purchase.");
     case KeyVerdict::kTooManyTries:
       return refuse("too_many_tries",
-                    "Look over the whole order and send it with a new Idempotency-Key.");
+                    "Check the order details and send them with a new Idempotency-Key.");
     case KeyVerdict::kInProgress:
       return in_progress(known.retry_after_ms);
     case KeyVerdict::kAskExecutor:
@@ -112,12 +113,14 @@ std::optional<Answer> Checkout::attempt(bool first) {
     case KeyVerdict::kNew:
     case KeyVerdict::kTryAgain:
     case KeyVerdict::kSupersede: {
-      // Whoever lost a compare may have been away for an hour, and the shopper with him.
+      // Never create an order after losing a race. This process may have been stalled for a long
+      // time, and the shopper may have left.
       if (!first) return in_progress(orders::ask_again_ms(config_.lease_ms));
       auto priced = price_order(*std::move(seen), known);
       if (auto* refusal = std::get_if<Answer>(&priced)) return std::move(*refusal);
       auto claimed = to_.orders.claim(std::get<orders::Claim>(priced), deadline_);
-      if (absl::IsAlreadyExists(claimed.status())) return std::nullopt;  // the same key, faster
+      // Lost the race for the key.
+      if (absl::IsAlreadyExists(claimed.status())) return std::nullopt;
       held = std::move(claimed);
     }
   }
@@ -126,7 +129,7 @@ std::optional<Answer> Checkout::attempt(bool first) {
   return work_on(**held, refusals);
 }
 
-// The order is ours until its lease is over, which is after our deadline.
+// Validates and completes an order whose lease we hold. The lease outlasts the request's deadline.
 std::optional<Answer> Checkout::work_on(const orders::Held& order, int32_t refusals) {
   order_id_ = order.order_id.value;
   held_ = true;
@@ -143,11 +146,12 @@ std::optional<Answer> Checkout::work_on(const orders::Held& order, int32_t refus
 
 std::optional<Answer> Checkout::conclude(const orders::Held& order, const Checked& checked,
                                          const std::shared_ptr<causality::Recorder>& recorder) {
-  // An accept_before is reckoned from the executor's time: asked for only until it was first told.
+  // accept_before is based on the executor's clock. Fetch its time unless the client already has a
+  // sample.
   if (checked.result.kind == PlanResult::Kind::kAccept && !to_.executor.time_ms()) {
     to_.executor.status({.deadline = deadline_, .traceparent = context_.traceparent});
   }
-  // The outcome is durable before anybody hears of it.
+  // The outcome must be durable before it is sent to the shopper or the executor.
   Decided decided = decide({.order = order,
                             .checked = checked,
                             .shipping_class = request_.shipping_class,
@@ -158,9 +162,9 @@ std::optional<Answer> Checkout::conclude(const orders::Held& order, const Checke
   tell(decided.outcome, checked.silence);
   const absl::StatusOr<bool> won = to_.orders.write_outcome(decided.outcome, deadline_);
   if (!won.ok()) {
-    telemetry::Throttle("outcome_not_written", "", 1'000, 10)
+    telemetry::Throttle("outcome_write_failed", "", 1'000, 10)
         .log(Level::kError, {{"order_id", order_id_}, {"error", base::describe(won.status())}});
-    // Not written is not unknown: the order stays `received` and its lease lapses.
+    // If the write did not commit, the order stays `received` and its lease expires.
     return refuse(problem_of_database(won.status(), "outcome_unknown"));
   }
   if (!*won) return std::nullopt;
@@ -168,14 +172,15 @@ std::optional<Answer> Checkout::conclude(const orders::Held& order, const Checke
   in_review_ = decided.outcome.to == orders::State::kInReview;
   if (decided.outcome.to != orders::State::kSubmitting) return std::move(decided.answer);
 
-  // 202 only once the order is in the executor's log. The row follows by projection: until then
-  // whoever meets it `submitting` asks the executor.
+  // Return 202 only once the order is in the executor's log. The projection updates the row later.
+  // Until then, a retry that finds the row `submitting` queries the executor.
   const SubmitResult result =
       submit(shared_, decided.submit, order.attempt, recorder, deadline_, context_.traceparent);
   return answer_submitted(result, order.attempt, /*only_try=*/true, std::move(decided.answer));
 }
 
-// The outcome is durable, but whether the executor has the order is not known here.
+// Handles a retry that finds the order `submitting`: the outcome is durable, but the executor may
+// or may not have the order.
 std::optional<Answer> Checkout::finish_submitting(const orders::KeyRecord& used) {
   using orders::ExecutorSays;
   using orders::SubmittingVerdict;
@@ -214,8 +219,8 @@ std::optional<Answer> Checkout::answer_submitted(const SubmitResult& result, int
                                                  bool only_try, Answer promised) {
   if (result.kind == SubmitResult::Kind::kUnknown) return refuse("outcome_unknown");
   if (result.kind != SubmitResult::Kind::kRefused) return promised;
-  // A take-over never gives an order up for want of a leader: somebody submits it again. Only time
-  // ends it.
+  // After a takeover, an earlier Submit may still arrive, so only expiry may reject the order.
+  // After any other error it is submitted again later.
   if (!only_try && result.refusal != orders::kReasonExpired) return refuse("outcome_unknown");
   Answer refusal = refuse(result.refusal, /*detail=*/"", result.retry_after_ms);
   const std::string_view reason =
@@ -233,7 +238,7 @@ void Checkout::tell(const orders::Outcome& outcome, const std::string& silence) 
   }
   for (const std::string& policy : outcome.policies) {
     telemetry::Throttle("policy_applied", policy, 1'000)
-        .log(Level::kWarning, {{"policy", policy}, {"order_id", order_id_}, {"why", silence}});
+        .log(Level::kWarning, {{"policy", policy}, {"order_id", order_id_}, {"reason", silence}});
   }
 }
 
@@ -246,7 +251,7 @@ std::variant<orders::Claim, Answer> Checkout::price_order(Lookup lookup,
     refusal.errors = std::move(unpriced->errors);
     return problem_answer(refusal);
   }
-  // Nothing is begun, no card asked about, what could not be taken in the end.
+  // Fail before creating an order or contacting the card provider if the executor cannot accept it.
   if (to_.executor.disk_full()) return refuse("disk_full");
   auto& [lines, total] = std::get<Priced>(priced);
   orders::Claim claim;
@@ -271,14 +276,15 @@ std::variant<orders::Claim, Answer> Checkout::price_order(Lookup lookup,
 }
 
 Answer Checkout::replay(const orders::KeyRecord& used) {
-  // An order that waits for a person is in the database alone, not in the executors' log.
+  // An order in review exists only in the database, not in the Raft log, so confirm that it is
+  // durable.
   if (used.found.was_in_review) {
     const absl::Status sure = to_.orders.make_sure(used.order_id, deadline_);
     if (!sure.ok()) return database_failed(sure);
   }
   Answer answer = stored_answer(used.answer.status, used.answer.body, used.order_id);
   if (used.answer_is_old && used.answer.status == 202) {
-    // A day later what was said first is no news: the shopper sees what became of the order.
+    // After a day the stored response is out of date. Return the order's current state instead.
     const auto order = to_.orders.read(used.order_id, deadline_);
     if (!order.ok()) return database_failed(order.status());
     answer = order_answer(*order);
@@ -289,7 +295,7 @@ Answer Checkout::replay(const orders::KeyRecord& used) {
   return answer;
 }
 
-// --- Answers -------------------------------------------------------------------------------------
+// --- Responses -----------------------------------------------------------------------------------
 
 Problem Checkout::problem(std::string_view code) const {
   return make_problem(code, order_id_, telemetry::trace_id(context_.traceparent));

@@ -21,45 +21,50 @@
 
 namespace bookstore::checkout {
 
-// One request, from its key to its answer: run() is read from top to bottom and blocks in what it
-// asks for, by the request's deadline. One thread.
+// Executes one POST /v1/checkout request: looks up the idempotency key, prices and claims the
+// order, runs the checks, stores the outcome and submits the order to the executor. Runner creates
+// one per request. Every call blocks, at most until the request's deadline. Not thread-safe.
 class Checkout {
  public:
+  // `context` must outlive this object. The request's deadline starts here.
   Checkout(Shared& shared, CheckoutRequest request, RequestContext context);
 
-  // Once. The card is overwritten before it returns.
+  // Runs the checkout and returns its response. Wipes the card data before returning. Call at most
+  // once.
   Answer run();
-  // Instead, when there is no thread to run it.
+  // Returns 503 `overloaded` and wipes the card data. Called instead of run() when the request is
+  // shed.
   Answer overloaded();
 
  private:
-  // Nothing: somebody else moved the order meanwhile; look at its key again and answer as a retry
-  // would.
+  // Runs one round. The functions that return an optional return nullopt if they lost a
+  // compare-and-set on the order. run() then looks the key up again, as a client retry would.
   std::optional<Answer> attempt(bool first);
   std::optional<Answer> work_on(const orders::Held& order, int32_t refusals);
   std::optional<Answer> conclude(const orders::Held& order, const Checked& checked,
                                  const std::shared_ptr<causality::Recorder>& recorder);
   std::optional<Answer> finish_submitting(const orders::KeyRecord& used);
-  // What the shopper hears once the executor has answered. `only_try`: none before this one can
-  // still arrive there.
+  // Maps the result of a Submit to a response. `only_try` means that no earlier Submit of this
+  // order can still reach the executor. Returns `success_response` if the executor has the order.
   std::optional<Answer> answer_submitted(const executor_client::SubmitResult& result,
                                          int32_t attempt, bool only_try, Answer promised);
 
-  // Fraud hears of a refused card, the operator of what was done without a service.
+  // Reports an invalid or declined card to fraud detection and logs each fallback policy that was
+  // applied.
   void tell(const orders::Outcome& outcome, const std::string& silence);
 
-  // The claim of a new order, or why there is none.
+  // Prices the request. Returns the claim for a new order, or an error response.
   std::variant<orders::Claim, Answer> price_order(Lookup lookup, const orders::KeyDecision& known);
   Answer replay(const orders::KeyRecord& used);
 
-  // `retry_after_ms`: sooner it is no use to come back, if that is later than usual.
+  // Builds a problem response. `retry_after_ms` replaces the code's default if it is longer.
   Answer refuse(std::string_view code, std::string detail = {},
                 base::DurationMs retry_after_ms = 0);
   Answer in_progress(base::DurationMs retry_after_ms);
   Answer database_failed(const absl::Status& status);
   Problem problem(std::string_view code) const;
   std::string customer_token(const orders::OrderCustomer& customer) const;
-  // The last thing: counts it and overwrites the card.
+  // Wipes the card data and updates the counters. Every response passes through here.
   Answer finished(Answer answer);
 
   Shared& shared_;
@@ -72,8 +77,8 @@ class Checkout {
 
   orders::Key key_;
   std::string fingerprint_;
-  std::string order_id_;  // that this is about; answers name it
-  bool held_ = false;     // it was ours to work on
+  std::string order_id_;  // Included in responses. Empty until an order is known.
+  bool held_ = false;  // True if this request acquired the order's lease.
   bool replayed_ = false;
   bool in_review_ = false;
 };

@@ -15,9 +15,11 @@
 
 namespace bookstore::checkout {
 
-inline constexpr base::DurationMs kDatabaseMs = 2'000;  // a statement that no shopper waits for
+// Timeout for statements that are not part of a shopper's request.
+inline constexpr base::DurationMs kDatabaseMs = 2'000;
 
-// What the threads of one runner share. Any thread.
+// Configuration, services and counters shared by the checkouts and background workers of one
+// Runner. Thread-safe.
 struct Shared {
   Shared(Runner::Config config_in, Runner::Services services_in)
       : config(std::move(config_in)),
@@ -27,8 +29,9 @@ struct Shared {
         lookups(services.pool),
         decline_reports(services.fraud, services.clock) {}
 
-  // Until when the executor may take an order that is submitted now, by its own time. Where no
-  // member ever told it our clock must do: no order can be on its way then.
+  // Returns the time, on the executor's clock, until which it may accept an order submitted now.
+  // Falls back to the local clock if no member has reported its time yet, in which case no order
+  // can be in flight.
   base::WallMs accept_before_ms() const {
     const auto executor_ms = services.executor.time_ms();
     return executor_ms.value_or(services.clock.wall_ms()) + config.accept_before_ms;

@@ -8,7 +8,7 @@ namespace {
 
 using orders::State;
 
-// The order as its 202 shows it.
+// Builds the order as shown in its 202 response.
 orders::Order first_view(const ToDecide& of, State state, int64_t revision, std::string clock) {
   const Facts& facts = of.checked.facts;
   orders::Order order;
@@ -69,7 +69,8 @@ Decided decide(const ToDecide& of, causality::Recorder& recorder) {
       outcome.policies.push_back(result.code);
     }
   } else {
-    // `submitting` is answered as `accepted`: nobody hears the answer before it is.
+    // `submitting` is shown as `accepted`, because the response is sent only after the executor has
+    // accepted the order.
     decided.answer = order_answer(in_review ? first_view(of, State::kInReview, 2, outcome.clock)
                                             : first_view(of, State::kAccepted, 3, outcome.clock));
   }

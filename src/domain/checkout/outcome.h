@@ -10,24 +10,26 @@
 
 namespace bookstore::checkout {
 
-// What the checks of an order come to: its row, the answer, and what the executor gets if it is
-// `submitting`.
+// The decision on a validated order: the row update, the HTTP response and, if the new state is
+// `submitting`, the request for the executor.
 struct Decided {
   orders::Outcome outcome;
   Answer answer;
   contracts::executor::SubmitRequest submit;
 };
 
+// Input of decide(). The references must stay valid during the call.
 struct ToDecide {
   const orders::Held& order;
   const Checked& checked;
   orders::ShippingClass shipping_class = orders::ShippingClass::kStandard;
-  base::WallMs accept_before_ms = 0;  // of the executor's time
-  std::string customer_token;         // goes to the shopper, never into a row
+  base::WallMs accept_before_ms = 0;  // On the executor's clock.
+  std::string customer_token;  // Returned to the shopper; never stored.
   std::string trace_id;
 };
 
-// Nothing is asked and nothing is written; `recorder` is told the decision.
+// Turns the validation result into a decision and records the new state as an event in `recorder`.
+// Does no I/O.
 Decided decide(const ToDecide& order, causality::Recorder& recorder);
 
 }  // namespace bookstore::checkout

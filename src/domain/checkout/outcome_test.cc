@@ -36,7 +36,7 @@ class OutcomeTest : public ::testing::Test {
   causality::Recorder recorder_{"orchestrator-1"};
 };
 
-TEST_F(OutcomeTest, TheShopperGetsATokenThatNoRowKeeps) {
+TEST_F(OutcomeTest, CustomerTokenIsReturnedButNotStored) {
   for (const PlanKind kind : {PlanKind::kAccept, PlanKind::kReview}) {
     const Decided decided = decide_as(kind);
     EXPECT_THAT(decided.answer.body, HasSubstr("cus.secret"));
@@ -45,8 +45,8 @@ TEST_F(OutcomeTest, TheShopperGetsATokenThatNoRowKeeps) {
   }
 }
 
-// A take-over sends the stored bytes: they are those of the first Submit.
-TEST_F(OutcomeTest, WhatTheExecutorGetsIsInTheRowAndOnlyOfAnAcceptedOrder) {
+// A takeover resends the stored bytes, so they must equal the first Submit.
+TEST_F(OutcomeTest, SubmitRequestIsStoredOnlyForAcceptedOrder) {
   const Decided accepted = decide_as(PlanKind::kAccept);
   EXPECT_EQ(accepted.outcome.to, State::kSubmitting);
   EXPECT_EQ(accepted.outcome.submit_bytes, accepted.submit.SerializeAsString());
@@ -57,8 +57,8 @@ TEST_F(OutcomeTest, WhatTheExecutorGetsIsInTheRowAndOnlyOfAnAcceptedOrder) {
   }
 }
 
-// The reason decides whether the key may be tried again at once.
-TEST_F(OutcomeTest, AServiceThatIsAwayIsNoVerdictOnTheOrder) {
+// The reason determines whether the key can be retried immediately.
+TEST_F(OutcomeTest, UnavailableServiceIsNotBusinessRejection) {
   const Decided refused = decide_as(PlanKind::kReject, "card_declined");
   EXPECT_EQ(refused.outcome.reason, "card_declined");
   EXPECT_TRUE(refused.outcome.policies.empty());
@@ -70,8 +70,8 @@ TEST_F(OutcomeTest, AServiceThatIsAwayIsNoVerdictOnTheOrder) {
   EXPECT_THAT(away.answer.body, HasSubstr("/v1/orders/ord_1"));
 }
 
-// Who came back after the usual second would only hear the same again.
-TEST_F(OutcomeTest, TheShopperIsToldWhenTheServiceIsAskedAgain) {
+// A retry after the default of one second would fail in the same way.
+TEST_F(OutcomeTest, RetryAfterComesFromUnavailableService) {
   const auto after = [this](base::DurationMs retry_after_ms) {
     checked_.result.retry_after_ms = retry_after_ms;
     const Answer answer = decide_as(PlanKind::kUnavailable, "payment_unavailable").answer;
@@ -79,7 +79,7 @@ TEST_F(OutcomeTest, TheShopperIsToldWhenTheServiceIsAskedAgain) {
     return headers.at("Retry-After");
   };
   EXPECT_EQ(after(3'200), "4");
-  EXPECT_EQ(after(0), "1") << "nobody said when";
+  EXPECT_EQ(after(0), "1") << "default when the service gives no delay";
 }
 
 }  // namespace

@@ -11,7 +11,7 @@ std::string pointer(size_t item, std::string_view member) {
   return "/items/" + std::to_string(item) + "/" + std::string(member);
 }
 
-// Adds one item to its book's line, or says what is wrong with it.
+// Adds an item to the line of its book. Returns an error if the item is invalid.
 std::optional<FieldError> add_item(const Item& item, size_t position,
                                    const std::map<std::string, PriceTag>& tags, Priced& priced) {
   const auto tag = tags.find(item.book_id);
@@ -21,7 +21,7 @@ std::optional<FieldError> add_item(const Item& item, size_t position,
   if (priced.total.currency.empty()) priced.total.currency = tag->second.price.currency;
   if (tag->second.price.currency != priced.total.currency) {
     return FieldError{pointer(position, "book_id"), "mixed_currencies",
-                      "It is sold in another currency than the books before it."};
+                      "This book is priced in a different currency from the other books."};
   }
   auto line = std::find_if(priced.lines.begin(), priced.lines.end(),
                            [&](const orders::Line& each) { return each.book_id == item.book_id; });
@@ -31,14 +31,15 @@ std::optional<FieldError> add_item(const Item& item, size_t position,
   }
   if (item.quantity > kQuantityMax - line->quantity) {
     return FieldError{pointer(position, "quantity"), "quantity_limit",
-                      "An order takes at most 99 copies of one book."};
+                      "You can order at most 99 copies of a book."};
   }
   line->quantity += item.quantity;
   return std::nullopt;
 }
 
-// What the shelf plainly lacks, at the first item that asks for the book. Execution alone decides;
-// this only spares the shopper an order that would fail.
+// Returns an error for each book with too little stock, pointing at the book's first item. The
+// authoritative check happens during execution. This one only rejects early an order that would
+// fail.
 std::vector<FieldError> lacking_stock(const CheckoutRequest& request,
                                       const std::map<std::string, PriceTag>& tags,
                                       const std::vector<orders::Line>& lines) {
@@ -78,7 +79,7 @@ std::variant<Priced, Unpriced> price(const CheckoutRequest& request,
   if (request.expected_total.has_value() && *request.expected_total != priced.total) {
     return Unpriced{"total_mismatch",
                     {{"/expected_total", "total_mismatch",
-                      "The total is " + base::format_money(priced.total) + " now."}}};
+                      "The total is now " + base::format_money(priced.total) + "."}}};
   }
   return priced;
 }

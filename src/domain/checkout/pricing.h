@@ -12,35 +12,35 @@
 
 namespace bookstore::checkout {
 
-// What the catalogue says of a book.
+// Title, price and stock of a book, as read from the catalogue.
 struct PriceTag {
   std::string title;
   base::Money price;
-  // Copies that can be sold now; below 0 after a count that found fewer than were promised.
-  // Nothing: inventory does not know the book.
+  // Copies available for sale. Negative if a stock count found fewer copies than are reserved.
+  // Empty if inventory has no record of the book.
   std::optional<int64_t> available;
 };
 
 struct Priced {
-  std::vector<orders::Line> lines;  // one a book, in the order of first mention
+  std::vector<orders::Line> lines;  // One per book, in order of first appearance.
   base::Money total;
 };
 
-// Why there is no price: a code of problems.h and the wrong fields.
+// The reason that a request cannot be priced: a code from api/problems.h and the offending fields.
 struct Unpriced {
   std::string code;  // validation_failed, out_of_stock, total_mismatch
   std::vector<FieldError> errors;
 };
 
-// Merges lines of one book and prices them by the catalogue alone; what the client believes the
-// total to be is only compared.
+// Prices a checkout request, merging items of the same book. Uses only catalogue prices (`tags`, by
+// book id). The client's expected total is compared with the result but never charged.
 std::variant<Priced, Unpriced> price(const CheckoutRequest& request,
                                      const std::map<std::string, PriceTag>& tags);
 
-// A key is one shopper's alone if nobody else can have made it: a UUID is, "order-1" is not.
-// Shorter ones are looked up, because earlier versions took them, but claim nothing.
+// Minimum key length for a new order. A key must be unique across shoppers: a UUID is, "order-1" is
+// not. Shorter keys are still looked up, because earlier versions accepted them.
 inline constexpr size_t kIdempotencyKeyMin = 16;
-// 1 to 255 printable ASCII characters.
+// Returns true if `key` has 1 to 255 printable ASCII characters and no spaces.
 bool usable_idempotency_key(std::string_view key);
 
 }  // namespace bookstore::checkout

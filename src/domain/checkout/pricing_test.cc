@@ -28,7 +28,7 @@ std::vector<std::string> errors_of(const std::variant<Priced, Unpriced>& result)
   return texts;
 }
 
-TEST(Pricing, LinesOfOneBookAreMergedAtTheCataloguesPrice) {
+TEST(Pricing, MergesItemsOfSameBookAtCataloguePrice) {
   const auto result = price(cart({{"emma", 1}, {"dune", 2}, {"emma", 3}}), kTags);
   ASSERT_TRUE(std::holds_alternative<Priced>(result));
   const Priced& priced = std::get<Priced>(result);
@@ -37,20 +37,20 @@ TEST(Pricing, LinesOfOneBookAreMergedAtTheCataloguesPrice) {
   EXPECT_EQ(priced.total, (base::Money{"EUR", 4 * 850 + 2 * 1'299}));
 }
 
-TEST(Pricing, EveryWrongItemIsNamed) {
+TEST(Pricing, ReportsEveryInvalidItem) {
   EXPECT_EQ(errors_of(price(cart({{"nope", 1}, {"dune", 1}, {"kim", 1}, {"gone", 2}}), kTags)),
             (std::vector<std::string>{"/items/0/book_id unknown_book",
                                       "/items/2/book_id mixed_currencies",
                                       "/items/3/book_id unknown_book"}));
 }
 
-TEST(Pricing, TheLimitOfCopiesHoldsForMergedLines) {
+TEST(Pricing, QuantityLimitAppliesToMergedLines) {
   EXPECT_TRUE(errors_of(price(cart({{"dune", 60}, {"dune", 39}}), kTags)).empty());
   EXPECT_EQ(errors_of(price(cart({{"dune", 60}, {"dune", 40}}), kTags)),
             (std::vector<std::string>{"/items/1/quantity quantity_limit"}));
 }
 
-TEST(Pricing, TheClientsTotalIsComparedAndNeverUsed) {
+TEST(Pricing, RejectsMismatchedExpectedTotal) {
   CheckoutRequest request = cart({{"dune", 1}});
   request.expected_total = base::Money{"EUR", 1'299};
   EXPECT_TRUE(std::holds_alternative<Priced>(price(request, kTags)));
@@ -62,7 +62,7 @@ TEST(Pricing, TheClientsTotalIsComparedAndNeverUsed) {
   }
 }
 
-TEST(Pricing, WhatTheShelfLacksIsNamedWithWhatIsLeft) {
+TEST(Pricing, OutOfStockErrorReportsRemainingCopies) {
   const std::map<std::string, PriceTag> tags = {{"dune", {"Dune", {"EUR", 1'299}, 2}},
                                                 {"emma", {"Emma", {"EUR", 850}, 0}},
                                                 {"kim", {"Kim", {"EUR", 700}, -3}},
@@ -78,7 +78,7 @@ TEST(Pricing, WhatTheShelfLacksIsNamedWithWhatIsLeft) {
   EXPECT_EQ(unpriced.errors[2].detail, "“Kim” is sold out.");
 }
 
-TEST(Pricing, TheTotalIsTheSumOfAllItemsHoweverTheyAreSplit) {
+TEST(Pricing, TotalIsIndependentOfHowItemsAreSplit) {
   for (uint64_t seed = 1; seed <= 300; ++seed) {
     base::SeededRandom random(seed);
     std::vector<Item> items;
@@ -96,7 +96,7 @@ TEST(Pricing, TheTotalIsTheSumOfAllItemsHoweverTheyAreSplit) {
   }
 }
 
-TEST(IdempotencyKey, IsPrintableAndShort) {
+TEST(IdempotencyKey, MustBePrintableAndAtMost255Bytes) {
   EXPECT_TRUE(usable_idempotency_key("5f6d0f6e-2b1e-4a39-9a3e-1d9a0a0f2f11"));
   EXPECT_TRUE(usable_idempotency_key(std::string(255, 'k')));
   for (const std::string& wrong : {std::string(), std::string(256, 'k'), std::string("a b"),

@@ -20,7 +20,8 @@ namespace bookstore::checkout {
 
 namespace {
 
-constexpr base::DurationMs kComplainsMs = 5'000;  // after a refusal
+// How long the warning lasts after a request is shed.
+constexpr base::DurationMs kComplainsMs = 5'000;
 
 struct Shopper {
   std::shared_ptr<Checkout> checkout;
@@ -34,7 +35,7 @@ Shopper take_last(std::vector<Shopper>& shoppers) {
   return last;
 }
 
-// Who has waited in line must still have the time to be checked.
+// Limits queueing to half the request timeout, which leaves time for the checks.
 resilience::AdmissionConfig admission_of(size_t threads, base::DurationMs request_ms) {
   resilience::AdmissionConfig config{.patience_ms = request_ms / 2};
   config.limit.max = static_cast<int64_t>(threads);
@@ -50,7 +51,7 @@ class Runner::Impl {
       : shared_(std::move(config), services),
         admission_(admission_of(services.threads.threads_max(), shared_.config.request_ms)) {
     shared_.counters.at_once_max = static_cast<uint64_t>(admission_.limit());
-    // An order must not be taken from a request that is still working on it.
+    // The lease must not expire while its request is still running.
     BOOKSTORE_CHECK(shared_.config.lease_ms > shared_.config.request_ms, "lease ",
                     shared_.config.lease_ms, " request ", shared_.config.request_ms);
     BOOKSTORE_CHECK(shared_.config.lease_ms <= orders::kLeaseMaxMs, shared_.config.lease_ms);
@@ -78,13 +79,13 @@ class Runner::Impl {
 
   std::string complaint() const {
     if (now_ms() >= complains_until_ms_) return "";
-    return "more come than can be worked off, and some hear 'overloaded' and are not "
-           "charged; nothing needs a restart. If it lasts, see whether a service or the disk has "
-           "become slow, else add processors (docs/several-machines.md)";
+    return "checkouts arrive faster than they can be processed. Some are rejected as 'overloaded' "
+           "and are not charged. No restart is needed. If this persists, check for a slow service "
+           "or disk, or add CPUs (docs/several-machines.md)";
   }
 
   void start_workers() {
-    BOOKSTORE_CHECK(takeover_ == nullptr, "started twice");
+    BOOKSTORE_CHECK(takeover_ == nullptr, "start_workers() called twice");
     takeover_ = std::make_unique<Takeover>(shared_);
     clean_up_ = std::make_unique<CleanUp>(shared_);
   }
@@ -92,7 +93,7 @@ class Runner::Impl {
   void review(ReviewCall call, std::function<void(absl::StatusOr<ReviewVerdict>)> done) {
     const bool taken = threads().try_submit(
         [this, call = std::move(call), done] { done(decide_review(shared_, call)); });
-    if (!taken) done(absl::ResourceExhaustedError("no thread is free"));
+    if (!taken) done(absl::ResourceExhaustedError("all checkout threads are busy; retry later"));
   }
 
   const Counters& counters() const { return shared_.counters; }
@@ -103,7 +104,7 @@ class Runner::Impl {
  private:
   base::WorkerPool& threads() { return shared_.services.threads; }
 
-  // Each on a thread of its own.
+  // Starts each checkout on its own pool thread. Sheds it if no thread is free.
   void start(std::vector<Shopper> shoppers) {
     while (!shoppers.empty()) {
       Shopper next = take_last(shoppers);
@@ -113,7 +114,7 @@ class Runner::Impl {
     }
   }
 
-  // And whoever gets the place afterwards: the thread is there already.
+  // Runs `pending`, then reuses the thread for the checkouts that are admitted in its place.
   void serve(Shopper shopper) {
     for (;;) {
       const base::SteadyMs began_ms = now_ms();
@@ -125,7 +126,7 @@ class Runner::Impl {
     }
   }
 
-  // Both: who runs now.
+  // arrive() and leave() return the checkouts that are admitted as a result.
   std::vector<Shopper> arrive(Shopper shopper) {
     return take_turn([&] { return admission_.arrive(std::move(shopper), now_ms()); });
   }
@@ -158,7 +159,7 @@ class Runner::Impl {
 
   Shared shared_;
   std::atomic<base::SteadyMs> complains_until_ms_{0};
-  std::mutex mutex_;  // guards admission_
+  std::mutex mutex_;  // Guards admission_.
   Admission admission_;
   std::unique_ptr<Takeover> takeover_;
   std::unique_ptr<CleanUp> clean_up_;

@@ -37,30 +37,35 @@ namespace bookstore::checkout {
 struct ReviewCall;
 enum class ReviewVerdict;
 
-// What a request says besides its body.
+// The parts of an HTTP request, other than its body, that a checkout needs.
 struct RequestContext {
-  std::string idempotency_key;  // as sent; empty when the header was missing
-  std::string traceparent;      // may be empty
+  std::string idempotency_key;  // As sent. Empty if the header was missing.
+  std::string traceparent;  // May be empty.
   std::string client_ip;
-  std::string customer_id;  // of a customer token that was judged; empty: none came
+  std::string customer_id;  // From a verified customer token. Empty if none was sent.
 };
 
-// Runs checkouts (docs/life-of-a-checkout.md), each on a thread of its own from its first to its
-// last line (checkout.h), and the workers that finish what others left behind.
+// Entry point of the checkout module, used by the orchestrator (docs/life-of-a-checkout.md).
+// Applies admission control, runs each checkout (checkout.h) on one pool thread, and owns the lease
+// recovery and cleanup workers. Thread-safe, except for start_workers().
 class Runner {
  public:
   struct Config {
-    std::string host = "orchestrator-1";  // of the vector clocks
+    std::string host = "orchestrator-1";  // This process's name in vector clocks.
+    // Timeout of a whole checkout.
     base::DurationMs request_ms = 2'000;
     uint32_t suggestions_limit = 3;
+    // Timeout for looking up a `submitting` order at the executor.
     base::DurationMs executor_lookup_ms = 500;
+    // Lease on an order. Must exceed request_ms and not exceed orders::kLeaseMaxMs.
     base::DurationMs lease_ms = 5'000;
+    // How long the executor may still accept a Submit after it was created.
     base::DurationMs accept_before_ms = 120'000;
     base::DurationMs takeover_every_ms = 1'000;
-    // How long an outcome waits for others, to be cleaned up after in one list. A list is two calls
-    // to each checker: from 40 orders a second on, that is at most one call for ten orders.
+    // How long cleanup waits for more outcomes to fill a batch. A batch costs two calls per
+    // checker, which from 40 orders per second is at most one call per ten orders.
     base::DurationMs clean_up_linger_ms = 500;
-    // How long each service may take, and what an order does without it.
+    // Call timeouts, and the fallback for each unavailable service.
     const resilience::PolicyInForce* policies = &resilience::PolicyInForce::of_process();
   };
   struct Services {
@@ -71,49 +76,52 @@ class Runner {
     executor_client::Client& executor;
     orders::Store& orders;
     orders::HistoryWriter& histories;
-    postgres::Pool& pool;  // of keys and prices
+    postgres::Pool& pool;  // For key and price lookups and the background workers.
     const crypto::Secret& platform_key;
-    // A thread for each checkout under way, and nobody else's: the runner stops it. Without a line
-    // of its own: who waits, and how long, resilience::Admission says.
+    // One thread per checkout in flight. The runner stops this pool, so it must not be shared. It
+    // should have no queue, because resilience::Admission does the queueing.
     base::WorkerPool& threads;
     const base::Clock& clock;
     base::Random& random;
   };
+  // Exported as metrics by the orchestrator. `rejected_early` counts requests that got an error
+  // response other than 503 without acquiring an order; `rejected` counts those that had one.
   struct Counters {
-    std::atomic<uint64_t> at_once_max{0};  // a level: how many checkouts may run now
+    std::atomic<uint64_t> at_once_max{0};  // Gauge: the current limit on concurrent checkouts.
     std::atomic<uint64_t> started{0}, accepted{0}, in_review{0}, rejected{0}, replayed{0},
         refused{0}, unavailable{0}, unknown{0}, shed{0}, steps_cancelled{0}, begun_anew{0},
         taken_over{0}, reviews_approved{0}, reviews_declined{0}, reviews_overdue{0}, cleaned_up{0},
         clean_up_calls{0}, clean_up_conflicts{0};
   };
 
-  // All services outlive the runner.
+  // Everything in `services` must outlive the runner.
   Runner(Config config, Services services);
-  // After every running checkout has answered (each is bounded by its request's time).
+  // Waits for running checkouts, each of which is bounded by its request timeout.
   ~Runner();
   Runner(const Runner&) = delete;
   Runner& operator=(const Runner&) = delete;
 
-  // In a flood: the refusal of a request that need not even be read. Else run() it. Any thread.
+  // Returns a 503 response if the runner is shedding load, so that the caller can skip parsing the
+  // request. Returns nullopt if the caller should proceed to run().
   std::optional<Answer> shed(std::string_view traceparent);
 
-  // `done` runs exactly once: on the checkout's thread or, with 503 `overloaded` and before
-  // anything is read or written, on that of this or another caller. Any thread.
+  // Starts or queues a checkout. `done` is called exactly once, normally on the checkout's thread.
+  // If the request is shed, `done` receives 503 `overloaded` before anything is read or written,
+  // and may run on this or another caller's thread.
   void run(CheckoutRequest request, RequestContext context, std::function<void(Answer)> done);
 
-  // An operator's decision about an order in review; see review.h. `done` as above:
-  // RESOURCE_EXHAUSTED when there is no thread.
+  // Applies a decision on an order in review (submission/review.h). `done` is called exactly once,
+  // on a pool thread, or inline with RESOURCE_EXHAUSTED if no thread is free.
   void review(ReviewCall call, std::function<void(absl::StatusOr<ReviewVerdict>)> done);
 
-  // An order of this platform failed because its card was refused: fraud will hear of it. Any
-  // thread; never waits.
+  // Reports to fraud detection that an order failed because its card was declined. Does not block.
   void report_decline(std::string order_id);
 
-  // Starts the workers: the one that takes over `submitting` orders whose lease is over, and the
-  // one that cleans up at the checkers. Once.
+  // Starts the LeaseRecovery and CleanupWorker threads. Call at most once.
   void start_workers();
 
-  // For operators, when checkouts were refused for want of room a moment ago; else empty.
+  // Returns a warning for operators if a checkout was shed in the last 5 seconds, or else an empty
+  // string.
   std::string complaint() const;
   const Counters& counters() const;
   DeclineReports::Counters decline_reports() const;

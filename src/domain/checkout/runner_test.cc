@@ -1,4 +1,4 @@
-// Whole checkouts, from the request to its answer and its row.
+// End-to-end checkout tests, from the request to the response and the database row.
 #include <algorithm>
 #include <latch>
 #include <set>
@@ -15,7 +15,7 @@ namespace {
 using testing::ElementsAre;
 using testing::HasSubstr;
 
-TEST_F(RunnerTest, AGoodOrderIsAcceptedAndWhatIsAnsweredIsInTheLog) {
+TEST_F(RunnerTest, ValidOrderIsAcceptedAndSubmitted) {
   const Answer answer = checkout();
   EXPECT_EQ(answer.status, 202) << answer.body;
   const json::Object body = parse(answer);
@@ -24,7 +24,7 @@ TEST_F(RunnerTest, AGoodOrderIsAcceptedAndWhatIsAnsweredIsInTheLog) {
   EXPECT_THAT(answer.body, HasSubstr("A near book"));
 
   const orders::Order order = only_order();
-  // The executor's projection makes the row `accepted`; nobody waits for that.
+  // The executor's projection sets the row to `accepted` later. The checkout does not wait for it.
   EXPECT_EQ(order.state, State::kSubmitting);
   EXPECT_EQ(order.revision, 2);
   EXPECT_EQ(order.card_last4, "4242");
@@ -37,7 +37,7 @@ TEST_F(RunnerTest, AGoodOrderIsAcceptedAndWhatIsAnsweredIsInTheLog) {
   EXPECT_GT(request.accept_before_ms(), platform_->clock.wall_ms() + 60'000);
 }
 
-TEST_F(RunnerTest, FraudHearsOfACardThatItsBankRefused) {
+TEST_F(RunnerTest, DeclinedCardIsReportedToFraudDetection) {
   std::promise<std::string> heard;
   services().set([&heard](FakeServices::Answers& answers) {
     answers.tokenise = [](rpc::ServerCall&, const contracts::payment::TokeniseRequest&) {
@@ -56,21 +56,21 @@ TEST_F(RunnerTest, FraudHearsOfACardThatItsBankRefused) {
   EXPECT_EQ(told.get(), only_order().id.value);
 }
 
-TEST_F(RunnerTest, TheClockOfTheSubmissionKnowsEveryCheck) {
+TEST_F(RunnerTest, SubmitClockCoversEveryCheck) {
   ASSERT_EQ(checkout().status, 202);
   const auto request = services().submitted().begin()->second;
   const auto clock = causality::VectorClock::decode(request.clock());
   ASSERT_TRUE(clock.has_value());
-  EXPECT_GE(clock->at("verification"), 6u) << "three calls, each received and answered";
+  EXPECT_GE(clock->at("verification"), 6u) << "three calls, each with a receive and a send";
   EXPECT_GE(clock->at("fraud"), 4u);
   EXPECT_GE(clock->at("suggestions"), 4u);
   EXPECT_GE(clock->at("orchestrator-1"), 16u) << clock->to_json();
   const auto later = causality::VectorClock::decode(only_order().clock);
   ASSERT_TRUE(later.has_value());
-  EXPECT_EQ(clock->compare(*later), causality::Order::kEqual) << "as the outcome was written";
+  EXPECT_EQ(clock->compare(*later), causality::Order::kEqual) << "must match the stored outcome";
 }
 
-TEST_F(RunnerTest, WhatTheShelfLacksIsSaidBeforeACardIsTouched) {
+TEST_F(RunnerTest, OutOfStockIsRejectedBeforeTokenisation) {
   sql("INSERT INTO inventory.stock (book_id, listed, initial) VALUES ('dune', 1, 1) "
       "ON CONFLICT (book_id) DO UPDATE SET listed = 1, initial = 1, held = 0, sold = 0");
   const Answer answer = checkout(cart(2));
@@ -83,11 +83,11 @@ TEST_F(RunnerTest, WhatTheShelfLacksIsSaidBeforeACardIsTouched) {
   sql("DELETE FROM inventory.stock WHERE book_id = 'dune'");
 }
 
-TEST_F(RunnerTest, WhatIsWrongAtTheDoorCreatesNothing) {
+TEST_F(RunnerTest, InvalidRequestCreatesNoOrder) {
   EXPECT_EQ(code(checkout(cart(), "")), "idempotency_key_missing");
   EXPECT_EQ(code(checkout(cart(), "a key with blanks in it")), "idempotency_key_invalid");
   EXPECT_EQ(code(checkout(cart(), "order-1")), "idempotency_key_invalid")
-      << "somebody else may have the same";
+      << "a short key could collide with another shopper's";
   CheckoutRequest unknown = cart();
   unknown.items.push_back({"nope", 1});
   const Answer answer = checkout(unknown);
@@ -100,7 +100,7 @@ TEST_F(RunnerTest, WhatIsWrongAtTheDoorCreatesNothing) {
   EXPECT_EQ(checkout().status, 202) << "the key is still free";
 }
 
-TEST_F(RunnerTest, AFraudRefusalCancelsTheCallInFlightAndAnswersAtOnce) {
+TEST_F(RunnerTest, FraudRejectionCancelsCallsInFlight) {
   std::latch billing_runs(1);
   std::promise<bool> billing_cancelled;
   set([&](FakeServices::Answers& answers) {
@@ -125,17 +125,17 @@ TEST_F(RunnerTest, AFraudRefusalCancelsTheCallInFlightAndAnswersAtOnce) {
   EXPECT_EQ(answer.status, 422);
   EXPECT_EQ(code(answer), "order_declined");
   EXPECT_THAT(answer.body, testing::Not(HasSubstr("velocity"))) << "reasons are for operators";
-  EXPECT_TRUE(billing_cancelled.get_future().get()) << "billing was not told to stop";
+  EXPECT_TRUE(billing_cancelled.get_future().get()) << "the billing call was not cancelled";
   EXPECT_EQ(services().tokenised(), 0u);
   EXPECT_EQ(services().submits(), 0u);
   EXPECT_EQ(only_order().reason, "order_declined");
 
   const Answer again = checkout();
-  EXPECT_EQ(again.body, answer.body) << "a double click hears the same";
+  EXPECT_EQ(again.body, answer.body) << "a double click gets the same response";
   EXPECT_EQ(header(again, "Idempotency-Replayed"), "true");
 }
 
-TEST_F(RunnerTest, RefusedFieldsAreNamedAndAllOfThemTold) {
+TEST_F(RunnerTest, ResponseListsAllRejectedFields) {
   set([](FakeServices::Answers& answers) {
     answers.card = [](rpc::ServerCall&, const auto&) {
       contracts::verification::CheckReply reply;
@@ -155,7 +155,7 @@ TEST_F(RunnerTest, RefusedFieldsAreNamedAndAllOfThemTold) {
   EXPECT_EQ(services().tokenised(), 0u);
 }
 
-TEST_F(RunnerTest, ACardRefusedByTheVaultIsDeclined) {
+TEST_F(RunnerTest, TokenisationDeclineReturnsCardDeclined) {
   set([](FakeServices::Answers& answers) {
     answers.tokenise = [](rpc::ServerCall&, const auto&) {
       contracts::payment::TokeniseReply reply;
@@ -169,7 +169,7 @@ TEST_F(RunnerTest, ACardRefusedByTheVaultIsDeclined) {
   EXPECT_THAT(answer.body, HasSubstr("/card/cvc"));
 }
 
-TEST_F(RunnerTest, WithoutVerificationNothingIsSoldAndTheKeyIsFree) {
+TEST_F(RunnerTest, VerificationOutageReturns503AndKeyCanBeRetried) {
   set([](FakeServices::Answers& answers) {
     answers.billing = [](rpc::ServerCall&, const auto&) { return down(); };
   });
@@ -186,7 +186,7 @@ TEST_F(RunnerTest, WithoutVerificationNothingIsSoldAndTheKeyIsFree) {
   EXPECT_EQ(header(again, "Idempotency-Replayed"), "");
 }
 
-TEST_F(RunnerTest, WithoutPaymentNothingIsSoldAndTheKeyIsFree) {
+TEST_F(RunnerTest, PaymentOutageFailsCheckoutAndKeyCanBeRetried) {
   const auto good = [this] {
     FakeServices::Handler<FakeServices::Tokenise> tokenise;
     set([&](FakeServices::Answers& answers) { tokenise = answers.tokenise; });
@@ -200,7 +200,7 @@ TEST_F(RunnerTest, WithoutPaymentNothingIsSoldAndTheKeyIsFree) {
   EXPECT_EQ(checkout().status, 202);
 }
 
-TEST_F(RunnerTest, WithoutFraudTheAmountDecides) {
+TEST_F(RunnerTest, FraudOutageAcceptsSmallOrdersAndReviewsLargeOnes) {
   const telemetry::CapturedLog log;
   set([](FakeServices::Answers& answers) {
     answers.score = [](rpc::ServerCall&, const auto&) { return down(); };
@@ -209,7 +209,7 @@ TEST_F(RunnerTest, WithoutFraudTheAmountDecides) {
   EXPECT_EQ(small.status, 202);
   EXPECT_EQ(text(parse(small), "status"), "accepted");
   EXPECT_THAT(log.of("policy_applied"),
-              ElementsAre(HasSubstr("order_id=" + text(parse(small), "id") + " why=")));
+              ElementsAre(HasSubstr("order_id=" + text(parse(small), "id") + " reason=")));
   EXPECT_THAT(small.body, HasSubstr(R"("degraded":["fraud"])"));
 
   const Answer large = checkout(cart(20), "a-large-order-0001");
@@ -221,11 +221,11 @@ TEST_F(RunnerTest, WithoutFraudTheAmountDecides) {
       (std::vector<std::string>{"fraud_unavailable_in_review"}));
   EXPECT_EQ(sql("SELECT policy_reason FROM orders.orders")[0].text("policy_reason"),
             "score: UNAVAILABLE: down; by the policy 'none'")
-      << "and why";
+      << "the cause is stored too";
   EXPECT_EQ(checkout(cart(20), "a-large-order-0001").body, large.body);
 }
 
-TEST_F(RunnerTest, SuggestionsNeverBlockASale) {
+TEST_F(RunnerTest, SuggestionsOutageDoesNotBlockOrder) {
   set([](FakeServices::Answers& answers) {
     answers.suggest = [](rpc::ServerCall&, const auto&) { return down(); };
   });
@@ -235,7 +235,7 @@ TEST_F(RunnerTest, SuggestionsNeverBlockASale) {
   EXPECT_EQ(only_order().degraded, (std::vector<std::string>{"suggestions"}));
 }
 
-TEST_F(RunnerTest, AServiceThatForgotTheOrderIsStartedAgain) {
+TEST_F(RunnerTest, StepsRestartWhenCheckerLosesOrderState) {
   std::atomic<int> calls{0};
   set([&](FakeServices::Answers& answers) {
     answers.billing =
@@ -257,11 +257,11 @@ TEST_F(RunnerTest, AServiceThatForgotTheOrderIsStartedAgain) {
   });
   EXPECT_EQ(checkout().status, 202);
   EXPECT_EQ(calls, 2);
-  EXPECT_EQ(sql("SELECT coalesce(policy_reason, '') AS why FROM orders.orders")[0].text("why"), "")
-      << "that fraud counts in memory has nothing to do with it";
+  EXPECT_EQ(sql("SELECT coalesce(policy_reason, '') AS cause FROM orders.orders")[0].text("cause"), "")
+      << "the restart is not the cause of the degraded fraud counters";
 }
 
-TEST_F(RunnerTest, WithoutALeaderNothingIsPromisedAndTheKeyIsFree) {
+TEST_F(RunnerTest, NoLeaderRejectsOrderAndKeyCanBeRetried) {
   set([](FakeServices::Answers& answers) {
     answers.status = [] { return contracts::executor::StatusReply(); };
     answers.submit = [](const auto&) {
@@ -278,7 +278,7 @@ TEST_F(RunnerTest, WithoutALeaderNothingIsPromisedAndTheKeyIsFree) {
   EXPECT_EQ(count("orders.orders"), 2);
 }
 
-TEST_F(RunnerTest, AFullQueueIsTooManyRequests) {
+TEST_F(RunnerTest, FullExecutorQueueReturns429) {
   set([](FakeServices::Answers& answers) {
     answers.submit = [](const auto&) {
       contracts::executor::SubmitReply reply;
@@ -292,8 +292,9 @@ TEST_F(RunnerTest, AFullQueueIsTooManyRequests) {
   EXPECT_EQ(only_order().reason, "queue_full");
 }
 
-// The executor takes the order and its answer is lost: the shopper asks again and hears of it.
-TEST_F(RunnerTest, ALostReplyOfTheExecutorIsFoundAgainByTheSameKey) {
+// The executor accepts the order but its response is lost. A retry with the same key finds the
+// order.
+TEST_F(RunnerTest, RetryFindsOrderAfterLostSubmitResponse) {
   set([this](FakeServices::Answers& answers) {
     answers.submit = [this](const contracts::executor::SubmitRequest& request)
         -> absl::StatusOr<contracts::executor::SubmitReply> {
@@ -309,8 +310,9 @@ TEST_F(RunnerTest, ALostReplyOfTheExecutorIsFoundAgainByTheSameKey) {
   EXPECT_EQ(count("orders.orders"), 1);
 }
 
-// Nobody knows whether the executor has it, and it has not: not the shopper but time moves it on.
-TEST_F(RunnerTest, AnUnknownSubmissionIsTakenOverWhenItsLeaseIsOver) {
+// The result of the Submit is unknown and the executor does not have the order. Lease recovery
+// resubmits it without a client retry.
+TEST_F(RunnerTest, LeaseRecoveryResubmitsAfterUnknownSubmitResult) {
   start_platform(kShortRequestMs);
   const auto good = [this] {
     decltype(FakeServices::Answers::submit) submit;
@@ -322,7 +324,7 @@ TEST_F(RunnerTest, AnUnknownSubmissionIsTakenOverWhenItsLeaseIsOver) {
   ASSERT_EQ(code(first), "outcome_unknown") << first.body;
   EXPECT_NE(header(first, "Location"), "");
   EXPECT_EQ(only_order().state, State::kSubmitting);
-  EXPECT_EQ(code(checkout()), "in_progress") << "its lease is running";
+  EXPECT_EQ(code(checkout()), "in_progress") << "the lease has not expired";
 
   std::latch submitted(1);
   set([&](FakeServices::Answers& answers) {
@@ -335,13 +337,13 @@ TEST_F(RunnerTest, AnUnknownSubmissionIsTakenOverWhenItsLeaseIsOver) {
   platform_->runner.start_workers();
   submitted.wait();
   Answer later = checkout();
-  while (later.status == 409) later = checkout();  // the taker's lease, until it has recorded
+  while (later.status == 409) later = checkout();  // 409 while lease recovery holds the lease.
   EXPECT_EQ(later.status, 202) << later.body;
   EXPECT_EQ(services().submitted().size(), 1u);
   EXPECT_EQ(platform_->runner.counters().taken_over, 1u);
 }
 
-TEST_F(RunnerTest, TheShopperTakesALapsedSubmissionOver) {
+TEST_F(RunnerTest, RetryTakesOverSubmissionWithExpiredLease) {
   const telemetry::CapturedLog log;
   start_platform(kShortRequestMs);
   const auto good = [this] {
@@ -356,15 +358,15 @@ TEST_F(RunnerTest, TheShopperTakesALapsedSubmissionOver) {
   const Answer answer = checkout();
   EXPECT_EQ(answer.status, 202) << answer.body;
   EXPECT_EQ(header(answer, "Idempotency-Replayed"), "true");
-  EXPECT_EQ(only_order().state, State::kSubmitting);  // until the executor projects it
+  EXPECT_EQ(only_order().state, State::kSubmitting);  // Until the executor projects it.
   EXPECT_THAT(
       log.of("order_taken_over"),
       ElementsAre("order_taken_over order_id=" + only_order().id.value + " attempt=2 by=retry"));
 }
 
-// While this request was refused, another orchestrator took its order over, and what that one sent
-// may still arrive: only time, or the executor, may end the order now.
-TEST_F(RunnerTest, WhoeverLostAnAttemptNeverRejectsForWantOfALeader) {
+// Another orchestrator takes the order over while this Submit is being rejected. Its Submit may
+// still arrive, so only expiry or the executor may end the order.
+TEST_F(RunnerTest, SupersededAttemptDoesNotRejectOrder) {
   std::atomic<int> submits{0};
   set([&](FakeServices::Answers& answers) {
     answers.submit = [&](const auto&) {
@@ -384,15 +386,16 @@ TEST_F(RunnerTest, WhoeverLostAnAttemptNeverRejectsForWantOfALeader) {
   EXPECT_EQ(count("orders.idempotency_key"), 1);
 }
 
-// The orchestrator died between the claim and the outcome; the shopper's retry finishes it.
-TEST_F(RunnerTest, AnOrderLeftBehindIsRetakenAtItsOldPrice) {
+// The orchestrator crashed between the claim and the outcome. The shopper's retry completes the
+// order.
+TEST_F(RunnerTest, RetryResumesOrphanedOrderAtOriginalPrice) {
   set([](FakeServices::Answers& answers) {
     answers.billing = [](rpc::ServerCall&, const auto&) { return down(); };
   });
   const Answer failed = checkout();
   ASSERT_EQ(failed.status, 503);
   const std::string id = only_order().id.value;
-  // As a dead orchestrator leaves it: received, the lease over.
+  // Simulate the crash: state `received` with an expired lease.
   sql("UPDATE orders.orders SET state = 'received', reason = NULL, answer_status = NULL, "
       "answer_body = NULL, lease_until = now() - interval '1 second'");
   sql("UPDATE catalogue.book SET price_minor = 9900");
@@ -405,7 +408,7 @@ TEST_F(RunnerTest, AnOrderLeftBehindIsRetakenAtItsOldPrice) {
   EXPECT_EQ(sql("SELECT attempt FROM orders.orders")[0].int64("attempt"), 2);
 }
 
-TEST_F(RunnerTest, NoRowAndNoAnswerHoldsTheCardNumberOrTheCode) {
+TEST_F(RunnerTest, CardNumberAndCvcAreNeverStoredOrReturned) {
   const Answer answer = checkout();
   ASSERT_EQ(answer.status, 202);
   EXPECT_THAT(answer.body, testing::Not(HasSubstr(kCardNumber)));
@@ -421,7 +424,7 @@ TEST_F(RunnerTest, NoRowAndNoAnswerHoldsTheCardNumberOrTheCode) {
   }
 }
 
-TEST_F(RunnerTest, OneCheckoutTooManyIsToldToComeAgainAndCostsNothing) {
+TEST_F(RunnerTest, CheckoutAboveLimitIsShedWithoutSideEffects) {
   start_platform(/*request_ms=*/15'000, /*checkouts_max=*/1);
   std::latch checking(1), go_on(1);
   set([&](auto& answers) {
@@ -445,13 +448,13 @@ TEST_F(RunnerTest, OneCheckoutTooManyIsToldToComeAgainAndCostsNothing) {
   set([](auto& answers) { answers.billing = nullptr; });
   Answer again = checkout(cart(), "a-shopper-s-key-2");
   while (code(again) == "overloaded")
-    again = checkout(cart(), "a-shopper-s-key-2");  // the first lets go
-  EXPECT_EQ(again.status, 202) << "the key was left alone";
+    again = checkout(cart(), "a-shopper-s-key-2");  // Until the first frees its slot.
+  EXPECT_EQ(again.status, 202) << "shedding must not use up the key";
 }
 
-TEST_F(RunnerTest, WhenThePoolIsFullTheAnswerIsOverloaded) {
+TEST_F(RunnerTest, FullThreadPoolReturnsOverloaded) {
   const telemetry::CapturedLog log;
-  // Every thread is busy, and as much waits as fits.
+  // Occupy every thread and fill the pool's queue.
   std::latch release(1), busy(kThreads);
   for (int thread = 0; thread < kThreads; ++thread) {
     ASSERT_TRUE(platform_->threads.try_submit([&] {
@@ -468,22 +471,23 @@ TEST_F(RunnerTest, WhenThePoolIsFullTheAnswerIsOverloaded) {
   EXPECT_THAT(log.of("checkouts_shed"),
               ElementsAre("checkouts_shed max=" + std::to_string(kThreads)));
   release.count_down();
-  platform_->threads.stop();  // the latches must outlive the tasks
+  platform_->threads.stop();  // The latches must outlive the tasks.
 }
 
-TEST_F(RunnerTest, AfterTheOutcomeTheCheckersForgetTheOrderByAgreement) {
+TEST_F(RunnerTest, CleanupClearsOrderAtCheckersAfterOutcome) {
   platform_->runner.start_workers();
   ASSERT_EQ(checkout().status, 202);
   const auto by = deadline();
   while (platform_->runner.counters().cleaned_up == 0) ASSERT_FALSE(by.passed(platform_->clock));
   EXPECT_EQ(count("orders.cleanup_pending"), 0);
   EXPECT_EQ(count("orders.event WHERE host = 'fraud'"), 1) << "one row for all three";
-  EXPECT_LE(platform_->runner.counters().clean_up_calls, 6u) << "a Seal and a Clear a checker";
+  EXPECT_LE(platform_->runner.counters().clean_up_calls, 6u) << "one Seal and one Clear per checker";
   EXPECT_EQ(platform_->runner.counters().clean_up_conflicts, 0u);
 }
 
-// Verification still works on an order that fraud has ended: it cannot be sealed there.
-TEST_F(RunnerTest, ACheckerThatDoesNotForgetForLongIsNamed) {
+// Verification is still processing an order that fraud detection rejected, so it cannot seal the
+// order.
+TEST_F(RunnerTest, LogsCheckerThatDelaysCleanup) {
   const telemetry::CapturedLog log;
   std::latch billing_runs(1), release(1);
   set([&](FakeServices::Answers& answers) {
@@ -500,16 +504,16 @@ TEST_F(RunnerTest, ACheckerThatDoesNotForgetForLongIsNamed) {
     };
   });
   EXPECT_EQ(code(checkout()), "order_declined");
-  sql("UPDATE orders.cleanup_pending SET tries = 20");  // a minute of them
+  sql("UPDATE orders.cleanup_pending SET tries = 20");  // About a minute of retries.
   platform_->runner.start_workers();
   const auto by = deadline();
-  while (log.of("clean_up_behind").empty() && !by.passed(platform_->clock)) {
+  while (log.of("cleanup_delayed").empty() && !by.passed(platform_->clock)) {
     std::this_thread::yield();
   }
-  EXPECT_THAT(log.of("clean_up_behind"),
+  EXPECT_THAT(log.of("cleanup_delayed"),
               ElementsAre(HasSubstr("orders=1 checker=\"verification=127.0.0.1:")));
   release.count_down();
-  platform_.reset();  // the latches must outlive the handlers
+  platform_.reset();  // The latches must outlive the handlers.
 }
 
 }  // namespace

@@ -16,26 +16,29 @@ constexpr std::array<std::string_view, 2> kWhoRunsIt = {"orchestrator", "operato
 
 struct Rule {
   std::string_view service;
-  std::string_view method;  // empty: every one that has no rule of its own above
+  std::string_view method;  // Empty matches every method.
   std::span<const std::string_view> callers;
 };
 
+// The first matching rule applies, so rules for single methods precede the service's default.
 constexpr Rule kRules[] = {
     {clean_up::kService, "", kOrchestrators},
     {verification::kService, "", kOrchestrators},
     {fraud::kService, "", kOrchestrators},
     {suggestions::kService, suggestions::kIndexStatus.name, kWhoRunsIt},
     {suggestions::kService, "", kOrchestrators},
-    // What moves stock and money carries a fence, and the highest one wins.
+    // Calls that change stock or payments carry a fencing token, and the highest token wins. Only
+    // executors may therefore send them.
     {inventory::kService, "", kExecutors},
     {payment::kService, payment::kTokenise.name, kOrchestrators},
     {payment::kService, "", kExecutors},
-    // What operators do to orders they do at an orchestrator, behind their token.
+    // Operators act on orders through an orchestrator, which checks the admin token. Only status
+    // and cluster administration can be called directly.
     {executor::kService, executor::kStatus.name, kWhoRunsIt},
-    {executor::kService, executor::kChangeGroup.name, kWhoRunsIt},
+    {executor::kService, executor::kChangeCluster.name, kWhoRunsIt},
     {executor::kService, executor::kConfigure.name, kWhoRunsIt},
     {executor::kService, "", kOrchestrators},
-    // Votes.
+    // Raft messages, including votes.
     {executor::kPeersService, "", kExecutors},
 };
 
@@ -56,7 +59,7 @@ std::span<const std::string_view> callers(std::string_view service, std::string_
   const auto* rule = std::find_if(std::begin(kRules), std::end(kRules), [&](const Rule& one) {
     return one.service == service && (one.method.empty() || one.method == method);
   });
-  BOOKSTORE_CHECK(rule != std::end(kRules), std::string(service), " says nowhere who may call it");
+  BOOKSTORE_CHECK(rule != std::end(kRules), std::string(service), " has no access rule; add one to kRules in contracts/callers.cc");
   return rule->callers;
 }
 

@@ -5,22 +5,24 @@
 #include <string>
 #include <string_view>
 
-// Who may call what, between processes with certificates. A role is what a process is to the
-// others, and its certificate says it.
+// RPC authorisation for mutual TLS. Each process has a role, which is encoded in the DNS name of
+// its certificate, and each method may be called by a fixed set of roles. All functions are
+// thread-safe.
 namespace bookstore::contracts {
 
-// `operator` is who starts a platform and looks after its group: the supervisor, bookstorectl.
+// All roles. The supervisor and bookstorectl use `operator` to start the platform and manage the
+// executor cluster.
 inline constexpr std::array<std::string_view, 8> kRoles = {
     "orchestrator", "verification", "fraud",    "suggestions",
     "inventory",    "payment",      "executor", "operator"};
 
-// The DNS name in the certificate of whoever has the role: "executor.bookstore.internal".
+// Returns the DNS name in the certificate of a role, such as "executor.bookstore.internal".
 std::string certificate_name(std::string_view role);
-// The role that a name stands for; empty for any other name.
+// Returns the role for a certificate's DNS name, or an empty string if the name is unknown.
 std::string_view role_of(std::string_view certificate_name);
 
-// The roles that may call a method. CHECKs that the service is known: a new one says who may call
-// it before it can be served.
+// Returns the roles that may call a method. CHECK-fails if `service` has no rule, so a new service
+// cannot be served until its callers are declared.
 std::span<const std::string_view> callers(std::string_view service, std::string_view method);
 
 }  // namespace bookstore::contracts

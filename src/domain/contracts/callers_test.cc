@@ -11,7 +11,7 @@ namespace {
 
 using ::testing::ElementsAre;
 
-TEST(Callers, OnlyExecutorsMoveStockAndMoneyOrVote) {
+TEST(Callers, OnlyExecutorsMayCallParticipantsAndRaftPeers) {
   EXPECT_THAT(callers(executor::kPeersService, "Deliver"), ElementsAre("executor"));
   for (const char* method : {"Prepare", "Commit", "Abort"}) {
     EXPECT_THAT(callers(inventory::kService, method), ElementsAre("executor"));
@@ -21,7 +21,7 @@ TEST(Callers, OnlyExecutorsMoveStockAndMoneyOrVote) {
   EXPECT_THAT(callers(executor::kService, "Submit"), ElementsAre("orchestrator"));
 }
 
-TEST(Callers, ACertificatesNameIsOneRolesAlone) {
+TEST(Callers, CertificateNameMapsToExactlyOneRole) {
   for (const std::string_view role : kRoles) EXPECT_EQ(role_of(certificate_name(role)), role);
   for (const char* other :
        {"", "executor", ".bookstore.internal", "*.bookstore.internal", "x.bookstore.internal",

@@ -2,9 +2,10 @@
 
 namespace bookstore::contracts {
 
-// The typed name of one unary method: what a caller and a server agree on at compile time.
-// `service` is the full protobuf name. The names are checked against the descriptors by
-// methods_test.cc, and again by rpc::Server when a handler is registered.
+// Describes a unary RPC by name, request type and reply type, so that clients and servers are
+// type-checked at compile time. `service` is the fully qualified protobuf name. methods_test.cc
+// checks the names against the protobuf descriptors, and rpc::Server checks them again when a
+// handler is registered.
 template <class RequestT, class ReplyT>
 struct Method {
   using Request = RequestT;

@@ -11,7 +11,8 @@
 #include "bookstore/transaction_verification/v1/transaction_verification.pb.h"
 #include "contracts/method.h"
 
-// Every method of every service, once. Callers write client.call(verification::kCheckCard, …).
+// The descriptors of all RPC methods, with one namespace per service. Clients pass them to call(),
+// as in client.call(verification::kCheckCard, ...).
 namespace bookstore::contracts {
 
 namespace common = ::bookstore::common::v1;
@@ -78,7 +79,7 @@ inline constexpr Method<AdminRequest, AdminReply> kAbortOrder{kService, "AbortOr
 inline constexpr Method<AdminRequest, AdminReply> kCancelOrder{kService, "CancelOrder"};
 inline constexpr Method<GetOrderRequest, DescribeOrderReply> kDescribeOrder{kService,
                                                                             "DescribeOrder"};
-inline constexpr Method<ChangeGroupRequest, ChangeGroupReply> kChangeGroup{kService, "ChangeGroup"};
+inline constexpr Method<ChangeClusterRequest, ChangeClusterReply> kChangeCluster{kService, "ChangeCluster"};
 inline constexpr Method<ConfigureRequest, ConfigureReply> kConfigure{kService, "Configure"};
 inline constexpr char kPeersService[] = "bookstore.order_executor.v1.ExecutorPeers";
 inline constexpr Method<DeliverRequest, DeliverReply> kDeliver{kPeersService, "Deliver"};

@@ -25,7 +25,7 @@ class Methods : public ::testing::Test {
   std::set<std::string> seen_;
 };
 
-TEST_F(Methods, AreExactlyThoseOfTheProtoFiles) {
+TEST_F(Methods, MatchProtoDescriptors) {
   expect_described(clean_up::kSeal);
   expect_described(clean_up::kClear);
   expect_described(verification::kInit);
@@ -54,7 +54,7 @@ TEST_F(Methods, AreExactlyThoseOfTheProtoFiles) {
   expect_described(executor::kAbortOrder);
   expect_described(executor::kCancelOrder);
   expect_described(executor::kDescribeOrder);
-  expect_described(executor::kChangeGroup);
+  expect_described(executor::kChangeCluster);
   expect_described(executor::kConfigure);
   expect_described(executor::kDeliver);
   size_t declared = 0;
@@ -66,7 +66,7 @@ TEST_F(Methods, AreExactlyThoseOfTheProtoFiles) {
     ASSERT_NE(found, nullptr) << service;
     declared += static_cast<size_t>(found->method_count());
   }
-  EXPECT_EQ(seen_.size(), declared) << "a method of a proto file is not in methods.h";
+  EXPECT_EQ(seen_.size(), declared) << "a proto method is missing from methods.h or from this test";
 }
 
 }  // namespace

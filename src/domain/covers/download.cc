@@ -19,7 +19,7 @@ struct Transfer {
   const DownloadRule& rule;
   std::string body;
   bool too_large = false;
-  std::string refused;  // the address that may not be asked
+  std::string refused;  // Error message; set if an address was blocked.
 };
 
 std::optional<base::IpAddress> address_of(const sockaddr& address) {
@@ -32,13 +32,14 @@ std::optional<base::IpAddress> address_of(const sockaddr& address) {
   return base::IpAddress::parse(text.data());
 }
 
-// curl asks for a socket once it knows the address that it connects to.
+// CURLOPT_OPENSOCKETFUNCTION callback. libcurl calls it after name resolution, for each address
+// that it tries.
 curl_socket_t open_socket(void* data, curlsocktype, curl_sockaddr* to) {
   auto& transfer = *static_cast<Transfer*>(data);
   const bool internet = to->family == AF_INET || to->family == AF_INET6;
   const auto address = internet ? address_of(to->addr) : std::nullopt;
   if (!address || !transfer.rule.may_ask(*address)) {
-    transfer.refused = "it leads to an address that is not public";
+    transfer.refused = "the URL leads to an IP address that is not public";
     return CURL_SOCKET_BAD;
   }
   return socket(to->family, to->socktype | SOCK_CLOEXEC, to->protocol);
@@ -56,12 +57,12 @@ absl::Status judge(CURL* curl, CURLcode result, const Transfer& transfer) {
   if (!transfer.refused.empty()) return absl::InvalidArgumentError(transfer.refused);
   if (transfer.too_large || result == CURLE_FILESIZE_EXCEEDED) {
     return absl::InvalidArgumentError(
-        absl::StrCat("it is larger than ", transfer.rule.bytes_max >> 10, " KiB"));
+        absl::StrCat("the image is larger than ", transfer.rule.bytes_max >> 10, " KiB"));
   }
   long status = 0;
   curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &status);
   if (result == CURLE_HTTP_RETURNED_ERROR) {
-    const std::string text = absl::StrCat("its server answers ", status);
+    const std::string text = absl::StrCat("the server returned HTTP status ", status);
     const bool later = status >= 500 || status == 408 || status == 429;
     return later ? absl::UnavailableError(text) : absl::InvalidArgumentError(text);
   }
@@ -77,7 +78,7 @@ absl::Status judge(CURL* curl, CURLcode result, const Transfer& transfer) {
 absl::StatusOr<std::string> download(const std::string& url, const DownloadRule& rule) {
   [[maybe_unused]] static const CURLcode once = curl_global_init(CURL_GLOBAL_DEFAULT);
   const std::unique_ptr<CURL, void (*)(CURL*)> curl(curl_easy_init(), curl_easy_cleanup);
-  if (curl == nullptr) return absl::UnavailableError("no memory for a request");
+  if (curl == nullptr) return absl::UnavailableError("failed to allocate a libcurl handle");
   Transfer transfer{.rule = rule, .body = {}, .refused = {}};
   const auto set = [&](CURLoption option, auto value) {
     curl_easy_setopt(curl.get(), option, value);
@@ -87,7 +88,7 @@ absl::StatusOr<std::string> download(const std::string& url, const DownloadRule&
   set(CURLOPT_REDIR_PROTOCOLS_STR, "http,https");
   set(CURLOPT_FOLLOWLOCATION, 1L);
   set(CURLOPT_MAXREDIRS, kRedirectsMax);
-  set(CURLOPT_PROXY, "");  // of the environment: it would connect where we may not
+  set(CURLOPT_PROXY, "");  // Ignores proxy variables: a proxy bypasses the address check.
   set(CURLOPT_OPENSOCKETFUNCTION, open_socket);
   set(CURLOPT_OPENSOCKETDATA, static_cast<void*>(&transfer));
   set(CURLOPT_WRITEFUNCTION, take_bytes);

@@ -9,17 +9,19 @@
 
 namespace bookstore::covers {
 
+// Limits for download(), the HTTP client that the cover fetcher uses for untrusted URLs.
 struct DownloadRule {
-  // Judges every address that is connected to, also after a redirect: a name is not trusted to lead
-  // where it led before.
+  // Required. Called with the resolved IP address of every connection, including redirects, which
+  // prevents DNS rebinding. Returning false blocks the connection.
   std::function<bool(const base::IpAddress&)> may_ask;
   size_t bytes_max = 2 << 20;
   base::DurationMs time_ms = 15'000;
 };
 
-// The body of a GET by http or https, after three redirects at most. InvalidArgument: asking again
-// would not help (no address, refused by the rule, too large, 4xx); Unavailable: later, perhaps.
-// Blocks; any thread.
+// Sends an HTTP or HTTPS GET request, follows up to three redirects and returns the response body.
+// Returns InvalidArgument for permanent failures (malformed URL, blocked address, body too large,
+// 4xx other than 408 and 429) and Unavailable for failures that may be retried. Blocking.
+// Thread-safe.
 absl::StatusOr<std::string> download(const std::string& url, const DownloadRule& rule);
 
 }  // namespace bookstore::covers

@@ -14,7 +14,7 @@ namespace {
 
 using ::testing::HasSubstr;
 
-// A bookseller's server on this machine, which a test may ask and nobody else.
+// Runs an image server on the loopback interface, which the production policy would block.
 class DownloadTest : public testing::Test {
  protected:
   DownloadTest() {
@@ -49,12 +49,12 @@ class DownloadTest : public testing::Test {
   std::string port_;
 };
 
-TEST_F(DownloadTest, APictureComesAlsoWhereItHasMoved) {
+TEST_F(DownloadTest, ReturnsBodyAndFollowsRedirect) {
   EXPECT_EQ(*download(url("/cover.jpg"), anybody()), "a picture");
   EXPECT_EQ(*download(url("/moved"), anybody()), "a picture");
 }
 
-TEST_F(DownloadTest, WhatCannotHelpIsNotTriedAgain) {
+TEST_F(DownloadTest, DistinguishesPermanentFromTransientFailures) {
   for (const char* path : {"/large", "/gone", "/round"}) {
     EXPECT_TRUE(absl::IsInvalidArgument(download(url(path), anybody()).status())) << path;
   }
@@ -63,7 +63,7 @@ TEST_F(DownloadTest, WhatCannotHelpIsNotTriedAgain) {
   EXPECT_TRUE(absl::IsUnavailable(download("http://127.0.0.1:1/", anybody()).status()));
 }
 
-TEST_F(DownloadTest, ThisMachineIsNotAskedWhateverItIsCalled) {
+TEST_F(DownloadTest, BlocksLoopbackInEveryNotation) {
   asked_ = 0;
   for (const char* host : {"127.0.0.1", "localhost", "127.1", "2130706433", "0x7f.1", "0.0.0.0",
                            "[::ffff:127.0.0.1]", "[::1]"}) {
@@ -74,8 +74,8 @@ TEST_F(DownloadTest, ThisMachineIsNotAskedWhateverItIsCalled) {
   EXPECT_EQ(asked_, 0);
 }
 
-TEST_F(DownloadTest, ARedirectIsJudgedLikeTheFirstAddress) {
-  // The first server may be asked; where it points to, by another address of this machine, may not.
+TEST_F(DownloadTest, ChecksAddressOfRedirectTarget) {
+  // The policy allows the first connection and blocks the redirect to another loopback address.
   int connections = 0;
   const DownloadRule rule{.may_ask = [&](const base::IpAddress&) { return ++connections == 1; }};
   http::Router elsewhere;

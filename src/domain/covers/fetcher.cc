@@ -17,9 +17,9 @@ constexpr int kSideMax = 6'000;
 
 absl::StatusOr<PictureKind> judge(std::string_view bytes) {
   const auto kind = look_at_picture(bytes);
-  if (!kind) return absl::InvalidArgumentError("it is no JPEG, PNG or WebP");
+  if (!kind) return absl::InvalidArgumentError("the file is not a JPEG, PNG or WebP image");
   if (kind->width > kSideMax || kind->height > kSideMax)
-    return absl::InvalidArgumentError("it has more than 6000 pixels a side");
+    return absl::InvalidArgumentError("the image is wider or taller than 6000 pixels");
   return *kind;
 }
 
@@ -41,11 +41,11 @@ Fetcher::~Fetcher() {
 bool Fetcher::fetch_next() {
   const auto soon = [this] { return base::Deadline::after(clock_, kDatabaseMs); };
   const auto wanted = store_.claim(soon());
-  if (!wanted.ok() || !wanted->has_value()) return false;  // a lost database is told by others
+  if (!wanted.ok() || !wanted->has_value()) return false;  // Database outages are logged elsewhere.
   auto bytes = download((*wanted)->url, rule_);
   const auto kind = bytes.ok() ? judge(*bytes) : absl::StatusOr<PictureKind>(bytes.status());
   if (kind.ok()) {
-    // What cannot be written now is claimed again later.
+    // If the write fails, the claim expires and the download is retried.
     store_.keep(**wanted, *kind, *bytes, soon()).IgnoreError();
   } else {
     refuse(**wanted, kind.status());
@@ -59,7 +59,7 @@ void Fetcher::refuse(const Wanted& wanted, const absl::Status& why) {
   if (!for_good) pause_ms = kDownloadBackoff.delay_ms(wanted.tries - 1);
   store_.put_off(wanted, pause_ms, base::Deadline::after(clock_, kDatabaseMs)).IgnoreError();
   if (!for_good) return;
-  telemetry::log(telemetry::Level::kWarning, "cover_refused",
+  telemetry::log(telemetry::Level::kWarning, "cover_download_failed",
                  {{"book_id", wanted.book_id}, {"reason", base::str(why.message())}});
 }
 

@@ -8,14 +8,15 @@
 
 namespace bookstore::covers {
 
-// Fetches the covers that imports have named, in the background: an import does not wait for other
-// people's servers, and a picture that cannot be had leaves the drawn cover. Several processes may
-// do it at once.
+// Downloads the cover images that imports have queued. Runs on background threads so that an import
+// does not wait for third-party servers. Transient failures are retried with exponential backoff.
+// If a download fails permanently, the book keeps its previous image or placeholder. Several
+// processes may run a Fetcher concurrently.
 class Fetcher {
  public:
-  // All outlive this.
+  // Starts the threads. `pool` and `clock` must outlive this object.
   Fetcher(postgres::Pool& pool, const base::Clock& clock, DownloadRule rule);
-  // Waits for what is being fetched.
+  // Waits for the downloads in flight.
   ~Fetcher();
   Fetcher(const Fetcher&) = delete;
   Fetcher& operator=(const Fetcher&) = delete;
@@ -23,7 +24,7 @@ class Fetcher {
  private:
   static constexpr size_t kThreads = 4;
 
-  // False: there is nothing to do now.
+  // Processes one pending download. Returns false if none is due or the database is unavailable.
   bool fetch_next();
   void refuse(const Wanted& wanted, const absl::Status& why);
 

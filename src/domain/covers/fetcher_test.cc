@@ -14,7 +14,7 @@ namespace {
 
 using postgres::TestDatabase;
 
-// A PNG's beginning: 300 by 450 pixels.
+// The header of a PNG image of 300 by 450 pixels.
 const std::string kPicture("\x89PNG\r\n\x1a\n\0\0\0\rIHDR\0\0\x01\x2c\0\0\x01\xc2", 24);
 
 class FetcherTest : public testing::Test {
@@ -44,7 +44,7 @@ class FetcherTest : public testing::Test {
   catalogue::ListedBook book(const std::string& id) {
     return *catalogue::Store(database_->pool()).get(id, database_->deadline());
   }
-  // Until nobody waits for a picture any more.
+  // Runs a Fetcher until no download is pending.
   void fetch_all() {
     const Fetcher fetcher(database_->pool(), clock_,
                           {.may_ask = [](const base::IpAddress&) { return true; }});
@@ -56,7 +56,7 @@ class FetcherTest : public testing::Test {
       if (left.ok() && (*left)[0].int64("n") == 0) return;
       std::this_thread::yield();
     }
-    FAIL() << "covers are still waited for";
+    FAIL() << "timed out with cover downloads still pending";
   }
 
   const base::SystemClock clock_;
@@ -67,7 +67,7 @@ class FetcherTest : public testing::Test {
   std::string shop_;
 };
 
-TEST_F(FetcherTest, ABookShowsThePictureThatItsTableNames) {
+TEST_F(FetcherTest, StoresImportedCoverAndBumpsBookRevision) {
   import("emma,Emma,9.40,EUR," + shop_ + "/emma.png\nplain,Plain,9.40,EUR,\n");
   const int64_t before = book("emma").revision;
   EXPECT_EQ(book("emma").book.cover, std::nullopt);
@@ -76,7 +76,7 @@ TEST_F(FetcherTest, ABookShowsThePictureThatItsTableNames) {
   ASSERT_TRUE(emma.book.cover.has_value());
   EXPECT_EQ(emma.book.cover->width, 300);
   EXPECT_EQ(emma.book.cover->height, 450);
-  EXPECT_GT(emma.revision, before) << "who has the book without it asks again";
+  EXPECT_GT(emma.revision, before) << "cached copies of the book must be invalidated";
   const auto cover = Store(database_->pool()).read(emma.book.cover->name, database_->deadline());
   ASSERT_TRUE(cover.ok()) << cover.status();
   EXPECT_EQ(cover->bytes, kPicture);
@@ -84,7 +84,7 @@ TEST_F(FetcherTest, ABookShowsThePictureThatItsTableNames) {
   EXPECT_EQ(book("plain").book.cover, std::nullopt);
 }
 
-TEST_F(FetcherTest, WhatIsNoPictureLeavesTheLastOne) {
+TEST_F(FetcherTest, InvalidImageKeepsPreviousCover) {
   import("emma,Emma,9.40,EUR," + shop_ + "/emma.png\n");
   fetch_all();
   const auto cover = book("emma").book.cover;

@@ -6,7 +6,7 @@
 namespace bookstore::covers {
 namespace {
 
-// Reads numbers at places that may lie beyond the end: then they are 0, which is no size.
+// Bounds-checked integer reader. Bytes past the end read as 0, which is not a valid dimension.
 class Bytes {
  public:
   explicit Bytes(std::string_view bytes) : bytes_(bytes) {}
@@ -22,12 +22,12 @@ class Bytes {
   std::string_view bytes_;
 };
 
-// Segments follow each other until the one that begins a frame: SOF0 to SOF15 but for the three
-// numbers among them that mean tables.
+// Scans the segments for a start-of-frame marker: 0xC0 to 0xCF, except DHT (0xC4), JPG (0xC8) and
+// DAC (0xCC).
 std::optional<PictureKind> look_at_jpeg(const Bytes& bytes) {
   for (size_t place = 2; place + 9 < bytes.size() && bytes.at(place) == 0xff;) {
     const int marker = bytes.at(place + 1);
-    if (marker == 0xff) {  // a filling byte
+    if (marker == 0xff) {  // Fill byte.
       ++place;
       continue;
     }
@@ -41,7 +41,7 @@ std::optional<PictureKind> look_at_jpeg(const Bytes& bytes) {
   return std::nullopt;
 }
 
-// RFC 9649: lossy, lossless or extended.
+// Parses the lossy (VP8), lossless (VP8L) or extended (VP8X) header of RFC 9649.
 std::optional<PictureKind> look_at_webp(std::string_view form, const Bytes& bytes) {
   if (form == "VP8 ") {
     return PictureKind{"image/webp", bytes.little16(26) & 0x3fff, bytes.little16(28) & 0x3fff};
@@ -65,7 +65,7 @@ std::optional<PictureKind> look_at_picture(std::string_view text) {
     kind = look_at_jpeg(bytes);
   } else if (text.size() >= 24 && text.starts_with("\x89PNG\r\n\x1a\n") &&
              text.substr(12, 4) == "IHDR") {
-    if (bytes.big16(16) == 0 && bytes.big16(20) == 0)  // nobody's cover has more than 65,535
+    if (bytes.big16(16) == 0 && bytes.big16(20) == 0)  // Rejects sizes above 65,535.
       kind = PictureKind{"image/png", bytes.big16(18), bytes.big16(22)};
   } else if (text.size() >= 30 && text.starts_with("RIFF") && text.substr(8, 4) == "WEBP") {
     kind = look_at_webp(text.substr(12, 4), bytes);

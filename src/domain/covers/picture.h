@@ -5,14 +5,15 @@
 
 namespace bookstore::covers {
 
+// Format and dimensions of an image, used to validate downloaded covers.
 struct PictureKind {
   std::string_view content_type;
-  int width = 0, height = 0;  // pixels, as the file claims
+  int width = 0, height = 0;  // In pixels, as declared in the header.
   friend bool operator==(const PictureKind&, const PictureKind&) = default;
 };
 
-// What the bytes say of themselves, whatever their sender called them: JPEG, PNG or WebP. Empty:
-// none of these, or cut off before the size.
+// Detects a JPEG, PNG or WebP image from its header, without decoding it. Returns nullopt for other
+// formats, a truncated header or a zero dimension.
 std::optional<PictureKind> look_at_picture(std::string_view bytes);
 
 }  // namespace bookstore::covers

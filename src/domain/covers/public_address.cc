@@ -8,9 +8,9 @@
 namespace bookstore::covers {
 namespace {
 
-// Beside what IpAddress::is_local knows (IANA's registries of special-purpose addresses): shared
-// address space, protocol assignments, documentation, benchmarks, multicast, reserved; of IPv6 also
-// the prefixes that carry an IPv4 address, which may be any.
+// Returns the ranges of the IANA special-purpose address registries that IpAddress::is_local() does
+// not cover: shared address space, protocol assignments, documentation, benchmarking, multicast and
+// reserved ranges. Also includes the IPv6 prefixes that embed an arbitrary IPv4 address.
 std::vector<base::IpNetwork> special_networks() {
   std::vector<base::IpNetwork> networks;
   for (const char* text :

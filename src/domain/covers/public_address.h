@@ -4,8 +4,9 @@
 
 namespace bookstore::covers {
 
-// Whether an address belongs to the internet at large. Whoever may name addresses for this machine
-// to ask must not reach what only this machine can: itself, its network, its cloud's own services.
+// Returns true if `address` is globally routable. Protects cover downloads against server-side
+// request forgery (SSRF): an imported URL must not reach this host, its private network or cloud
+// metadata services. Thread-safe.
 bool is_public(const base::IpAddress& address);
 
 }  // namespace bookstore::covers

@@ -9,14 +9,14 @@ bool is_public_text(const char* text) {
   return is_public(base::IpAddress::parse(text).value());
 }
 
-TEST(PublicAddress, TheInternetIs) {
+TEST(PublicAddress, AcceptsGloballyRoutableAddresses) {
   for (const char* address : {"1.1.1.1", "93.184.215.14", "100.63.255.255", "100.128.0.1",
                               "198.20.0.1", "2606:4700::1111", "2a00:1450:4001:82f::200e"}) {
     EXPECT_TRUE(is_public_text(address)) << address;
   }
 }
 
-TEST(PublicAddress, WhatOnlyThisMachineReachesIsNot) {
+TEST(PublicAddress, RejectsLocalAndSpecialPurposeAddresses) {
   for (const char* address : {"127.0.0.1",
                               "127.9.9.9",
                               "0.0.0.0",

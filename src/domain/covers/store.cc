@@ -10,7 +10,7 @@ namespace {
 
 using postgres::Statement;
 
-constexpr size_t kNameBytes = 16;  // of the hash: two pictures never share them
+constexpr size_t kNameBytes = 16;  // SHA-256 prefix; long enough to rule out collisions.
 
 constexpr Statement kClaim{
     "UPDATE catalogue.cover SET tries = tries + 1, "
@@ -56,7 +56,7 @@ absl::Status Store::put_off(const Wanted& wanted, std::optional<base::DurationMs
 
 absl::StatusOr<Cover> Store::read(const std::string& name, base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool_.query(kRead, {name}, deadline));
-  if (rows.empty()) return absl::NotFoundError("no such cover");
+  if (rows.empty()) return absl::NotFoundError("cover not found");
   return Cover{rows[0].text("content_type"), rows[0].bytes("bytes")};
 }
 

@@ -11,7 +11,7 @@
 
 namespace bookstore::covers {
 
-// A picture that somebody wants, and how often it was asked for before.
+// A claimed cover download. `attempts` includes the current attempt.
 struct Wanted {
   std::string book_id, url;
   int64_t tries = 0;
@@ -21,23 +21,26 @@ struct Cover {
   std::string content_type, bytes;
 };
 
-// catalogue.cover. Any thread; blocks in the database.
+// Stores cover images and their download queue (table catalogue.cover). `pool` must outlive the
+// store. Thread-safe. Calls block on the database.
 class Store {
  public:
   explicit Store(postgres::Pool& pool) : pool_(pool) {}
 
-  // The next whose turn has come. Nobody else is given it for kClaimMs.
+  // Time for which a claimed download is hidden from other callers of claim().
   static constexpr base::DurationMs kClaimMs = 60'000;
+  // Claims the download that has been due the longest. Returns nullopt if none is due.
   absl::StatusOr<std::optional<Wanted>> claim(base::Deadline deadline);
 
-  // The book shows it from now on. Does nothing when its table names another address by now.
+  // Stores the image and bumps the book's revision. Discards the image if the book's cover URL has
+  // changed since the claim.
   absl::Status keep(const Wanted& wanted, const PictureKind& kind, std::string_view bytes,
                     base::Deadline deadline);
-  // Asked for again then; empty: never.
+  // Schedules a retry after `delay_ms`, or abandons the download if `delay_ms` is nullopt.
   absl::Status put_off(const Wanted& wanted, std::optional<base::DurationMs> pause_ms,
                        base::Deadline deadline);
 
-  // NotFound. `name` as a book's cover has it.
+  // Returns the image with the given CoverImage::name, or NotFound.
   absl::StatusOr<Cover> read(const std::string& name, base::Deadline deadline);
 
  private:

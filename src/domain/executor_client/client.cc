@@ -22,7 +22,7 @@ void pause(base::DurationMs pause_ms) {
   std::this_thread::sleep_for(std::chrono::milliseconds(pause_ms));
 }
 
-// Empty for an outcome that this build does not know: nothing is proved by it.
+// Returns empty for an outcome unknown to this build, which the caller treats as no reply.
 std::optional<Submission::Answer> answer_of(executor::SubmitOutcome outcome) {
   using Answer = Submission::Answer;
   switch (outcome) {
@@ -54,11 +54,11 @@ executor::GetOrderRequest named(const std::string& order_id) {
 }
 
 absl::Status nobody_answered(const absl::Status& why) {
-  return absl::UnavailableError("no member of the executor answered: " +
+  return absl::UnavailableError("no executor member responded: " +
                                 std::string(why.message()));
 }
 
-// The latest state that any member knows: one that lags behind knows an earlier one.
+// Returns the newest state among the replies; a lagging member may report an older one.
 absl::StatusOr<OrderView> view_of(const Members::Replies<GetOrder>& replies) {
   OrderView view;
   bool answered = false;
@@ -145,7 +145,7 @@ SubmitResult Client::submit(const executor::SubmitRequest& request, const CallSc
       telemetry::Throttle("no_leader_found", "", 1'000)
           .log(telemetry::Level::kWarning,
                {{"members", std::to_string(members->size())},
-                {"why", result.retry_after_ms > 0 ? "our breaker is open" : ""},
+                {"reason", result.retry_after_ms > 0 ? "circuit breaker open" : ""},
                 {"ms", took_ms()}});
     }
   } else {
@@ -160,7 +160,7 @@ SubmitResult Client::submit(const executor::SubmitRequest& request, const CallSc
 std::vector<std::optional<Submission::Probe>> Client::probe(Members& members,
                                                             const CallScope& scope,
                                                             SubmitResult& result) {
-  // Who leads the newest term that we know of need not be compared with members that are silent.
+  // A leader of the highest known term is sufficient; do not wait for unresponsive members.
   const auto enough = [term = members.term()](const executor::StatusReply& reply) {
     return reply.leader() && reply.term() >= term;
   };
@@ -186,7 +186,7 @@ Step Client::send(Members& members, Submission& submission, size_t member,
                   SubmitResult& result) {
   rpc::CallOptions options = limited(scope, config_.submit_timeout_ms);
   options.order = scope.order;
-  options.idempotent = false;  // only our own reply proves what became of it
+  options.idempotent = false;  // only the executor's own reply proves the outcome
   const auto reply =
       members.client(member).call_and_wait(executor::kSubmit, request, std::move(options));
   const base::SteadyMs now_ms = clock_.steady_ms();
@@ -248,8 +248,9 @@ absl::StatusOr<OrderView> Client::get_order(const std::string& order_id, const C
 
 namespace {
 
-// Who leads by their own word, where nobody of those asked does: a member that was taken in after
-// this process started. Empty: nobody, or one of them.
+// Returns the leader's address as reported by the followers, if none of the queried members is the
+// leader itself. This finds a member that was added after this process started. Returns an empty
+// string if there is no leader or it is among `statuses`.
 std::string leader_elsewhere(const std::vector<MemberStatus>& statuses) {
   std::string address;
   uint64_t term = 0;
@@ -263,7 +264,7 @@ std::string leader_elsewhere(const std::vector<MemberStatus>& statuses) {
   return address;
 }
 
-// A member that is reached by two addresses is one.
+// Removes duplicates of a member that is reachable at several addresses.
 void keep_first_of_each(std::vector<MemberStatus>& statuses) {
   std::set<uint64_t> seen;
   std::erase_if(statuses, [&seen](const MemberStatus& member) {

@@ -19,67 +19,72 @@
 
 namespace bookstore::executor_client {
 
-// How one submission ended (docs/protocol.md S4, S5).
+// The outcome of one submission (docs/protocol.md S4, S5).
 struct SubmitResult {
   enum class Kind {
-    kAccepted,  // durable, applied and accepted by this submission
-    kKnown,     // the machine has the order from an earlier try; `state` says where it is
-    kRefused,   // proven not to be in the log by any try of this submission; `refusal` says why
-    kUnknown,   // a Submit was started and nobody could say by the deadline what became of it
+    kAccepted,  // this submission's entry is durable, applied and accepted
+    kKnown,  // an earlier attempt was accepted; see `state`
+    kRefused,  // no attempt of this submission can be in the log; see `rejection`
+    kUnknown,  // a Submit was sent and its outcome was still unknown at the deadline
   };
   Kind kind = Kind::kUnknown;
   contracts::executor::OrderState state = contracts::executor::ORDER_STATE_UNSPECIFIED;
-  std::string reason;   // of the state, may be empty
-  uint64_t index = 0;   // of the entry that made the state
-  std::string refusal;  // kRefused: no_leader | queue_full | expired | disk_full
-  // kRefused: sooner nobody is asked, because our breakers are open; 0: they are not.
+  std::string reason;  // reason for `state`; may be empty
+  uint64_t index = 0;  // log index of the entry that produced `state`
+  std::string refusal;  // if kRejected: no_leader, queue_full, expired or disk_full
+  // If kRejected because circuit breakers are open, the time until one admits a call; otherwise 0.
   base::DurationMs retry_after_ms = 0;
 };
 
+// An order's state as reported by the executor.
 struct OrderView {
-  // ORDER_STATE_UNSPECIFIED: no member that answered knows the order. It may still be on its way.
+  // ORDER_STATE_UNSPECIFIED if no responding member has the order. A Submit may still be in flight.
   contracts::executor::OrderState state = contracts::executor::ORDER_STATE_UNSPECIFIED;
   std::string reason;
   uint64_t index = 0;
-  std::string clock = {};  // wire form; empty once the executor has retired the order
+  std::string clock = {};  // encoded vector clock; empty once the order is retired
 };
 
-// What the leader said to an operator's request.
+// The leader's response to a retry, abort or cancel request.
 struct AdminResult {
   enum class Kind { kDone, kRefused, kUnknownOrder };
   Kind kind = Kind::kDone;
-  std::string code;      // unless done: not_parked, finished, decided_commit, decided_abort, …
-  std::string sentence;  // the same for people
-  // As the order is now (kDone, kRefused).
+  std::string code;  // unless kDone: finished, decided_commit, decided_abort, ...
+  std::string sentence;  // human-readable form of `code`
+  // The order's current state (kDone and kRejected only).
   contracts::executor::OrderState state = contracts::executor::ORDER_STATE_UNSPECIFIED;
   std::string reason;
   uint64_t index = 0;
   std::string clock = {};  // as OrderView::clock
 };
 
+// One member's Status reply, or the error of the call.
 struct MemberStatus {
   std::string address;
   absl::StatusOr<contracts::executor::StatusReply> status;
 };
-// Of those who say that they lead, the one of the latest term; null: nobody does.
+// Returns the status of the member that claims leadership in the highest term, or null if none
+// claims it. The pointer refers into `members`.
 const contracts::executor::StatusReply* leader_of(const std::vector<MemberStatus>& members);
 
-// This process's way to the executor cluster: finds the leader, submits, reads. A call blocks its
-// thread, until its deadline at the latest. Any thread.
+// Client for the order executor cluster: discovers the leader, submits orders, reads their state
+// and sends operator commands. Used by the orchestrator and the command-line tools. Each call
+// blocks until it completes or its deadline passes. Thread-safe.
 class Client {
  public:
   struct Config {
-    // HOST:PORT, at least one; or a name for all of them (stands_for_all), which is looked up again
-    // by status() when a member does not answer or none leads.
+    // At least one entry. Each is HOST:PORT or a DNS name for all members (see is_dns_name()),
+    // which status() resolves again when a member is unreachable or there is no leader.
     std::vector<std::string> members;
-    base::DurationMs submit_timeout_ms = 500;  // one Submit
-    base::DurationMs probe_timeout_ms = 200;   // one Status or GetOrder
-    // How long to look for a leader before `no_leader`: longer than one election (300–600 ms).
+    base::DurationMs submit_timeout_ms = 500;  // per Submit call
+    base::DurationMs probe_timeout_ms = 200;  // per Status or GetOrder call
+    // How long to search for a leader before failing with `no_leader`. Longer than one election
+    // (300–600 ms).
     base::DurationMs leader_wait_ms = 700;
-    base::DurationMs pause_min_ms = 20;  // between rounds of questions; doubles up to the maximum
+    base::DurationMs pause_min_ms = 20;  // backoff between rounds; doubles up to the maximum
     base::DurationMs pause_max_ms = 200;
-    // A leader that answered longer ago than this is probed before it is given a Submit, so that
-    // a dead executor is a clean refusal and not an unknown outcome.
+    // A leader whose last response is older than this is probed before a Submit is sent, so that a
+    // dead executor causes a definite rejection rather than an unknown outcome.
     base::DurationMs leader_fresh_ms = 1'000;
     MemberNames::LookUp look_up = executor_client::look_up;
   };
@@ -92,51 +97,54 @@ class Client {
     uint64_t submits = 0, accepted = 0, known = 0, refused = 0, unknown = 0;
   };
 
-  // `clock` and `random` outlive the client.
+  // `clock` and `random` must outlive the client.
   Client(Config config, const base::Clock& clock, base::Random& random);
-  // Not while a call blocks in it.
+  // Requires that no call is in progress.
   ~Client() = default;
   Client(const Client&) = delete;
   Client& operator=(const Client&) = delete;
 
-  // One submission. What does not end in the executor's own reply is asked for by id, at every
-  // member, until the deadline, and sent again only to a later leader that does not know it.
+  // Submits an order. If a Submit ends without the executor's own reply, polls all members for the
+  // order id until the deadline. Resends only to a leader of a later term that does not have the
+  // order.
   SubmitResult submit(const contracts::executor::SubmitRequest& request, const CallScope& scope);
 
-  // Asks every member until one knows the order. Unavailable when no member answered.
+  // Queries all members in parallel and returns as soon as one has the order. Returns Unavailable
+  // if no member responds.
   absl::StatusOr<OrderView> get_order(const std::string& order_id, const CallScope& scope);
 
-  // Of every member, in the order of Config::members. Whoever wants members found again that have
-  // moved behind their name asks now and then.
+  // Returns the status of every member, in the order of Config::members. Also refreshes the member
+  // addresses, so call it periodically to follow DNS and membership changes.
   std::vector<MemberStatus> status(const CallScope& scope);
 
-  // For operators. Unavailable: no leader was found, nothing was done. Any other error: nobody
-  // knows whether it was done; look at the order before asking again.
+  // Operator commands. Unavailable means that no leader was found and nothing was changed. After
+  // any other error the outcome is unknown; check the order's state before retrying.
   absl::StatusOr<AdminResult> retry_order(const std::string& order_id, const CallScope& scope);
   absl::StatusOr<AdminResult> abort_order(const std::string& order_id, const CallScope& scope);
-  // For its customer, who may as long as the order waits; `begun` afterwards.
+  // Cancels a waiting order for its customer. Rejected with `begun` once execution has started.
   absl::StatusOr<AdminResult> cancel_order(const std::string& order_id, const CallScope& scope);
-  // Who belongs to the group and who leads it; the queue's settings. Errors as above.
-  absl::StatusOr<contracts::executor::ChangeGroupReply> change_group(
-      const contracts::executor::ChangeGroupRequest& request, const CallScope& scope);
+  // Change the membership or leader, and the queue settings. Errors are as for retry_order().
+  absl::StatusOr<contracts::executor::ChangeClusterReply> change_group(
+      const contracts::executor::ChangeClusterRequest& request, const CallScope& scope);
   absl::StatusOr<contracts::executor::ConfigureReply> configure(
       const contracts::executor::ConfigureRequest& request, const CallScope& scope);
-  // All that is known of one order, from the leader if it answers, else from the member that has
-  // applied most. Unavailable when none answered.
+  // Returns the details of one order from the leader if it responds, otherwise from the member with
+  // the newest state of the order. Returns Unavailable if no member responds.
   absl::StatusOr<contracts::executor::DescribeOrderReply> describe_order(
       const std::string& order_id, const CallScope& scope);
 
-  // Replicated time, from which an accept_before is reckoned: as a leader last told it, carried on
-  // by this process's steady clock. Empty before one did.
+  // Returns the replicated time from which accept_before is computed: the last value received from
+  // a leader, advanced by the local steady clock. Empty until a leader has reported one.
   std::optional<base::WallMs> time_ms() const { return names_.members()->time_ms(); }
-  // A leader said a moment ago that it has no room for new orders.
+  // Returns true if the leader recently reported that it has no disk space for new orders.
   bool disk_full() const { return names_.members()->disk_full(); }
 
-  // The address of the member that led when last heard, or empty.
+  // Returns the address of the last known leader, or an empty string.
   std::string leader() const;
-  // Of each member.
+  // Returns this process's circuit breakers for all members.
   std::vector<rpc::BreakerReport> breakers() const;
-  // The leader's own, for inventory and payment, as of the last status() that found a leader.
+  // Returns the leader's own breakers for inventory and payment, as of the last status() call that
+  // found a leader.
   std::vector<rpc::BreakerReport> execution_breakers() const;
   Counters counters() const { return {submits_, accepted_, known_, refused_, unknown_}; }
 
@@ -144,14 +152,15 @@ class Client {
   using AdminMethod =
       contracts::Method<contracts::executor::AdminRequest, contracts::executor::AdminReply>;
 
-  // The steps of a Submission: Submit to one member, Status and GetOrder at all. What was learned
-  // of the order is in `result`.
+  // send(), probe() and query_order() execute the steps of a Submission: Submit to one member, and
+  // Status or GetOrder to all members. They record the order's state in `result`.
   Submission::Step send(Members& members, Submission& submission, size_t member,
                         const contracts::executor::SubmitRequest& request, const CallScope& scope,
                         SubmitResult& result);
   std::vector<std::optional<Submission::Probe>> probe(Members& members, const CallScope& scope,
                                                       SubmitResult& result);
-  // Whether any member knows the order, or who leads a later term than `sent_term` and does not.
+  // Whether any member has the order, and otherwise which member leads a later term than
+  // `sent_term`.
   struct Asked {
     bool known = false;
     std::optional<size_t> later_leader;
@@ -159,7 +168,7 @@ class Client {
   Asked ask(Members& members, const std::string& order_id, uint64_t sent_term,
             const CallScope& scope, SubmitResult& result);
 
-  // To the leader, and again only as long as the answers prove that nothing was proposed.
+  // Calls `method` on the leader. Retries only after errors that prove that nothing was proposed.
   template <class M>
   absl::StatusOr<typename M::Reply> ask_leader(const M& method, const typename M::Request& request,
                                                const CallScope& scope);
@@ -171,10 +180,10 @@ class Client {
   const Config config_;
   const base::Clock& clock_;
   std::atomic<uint64_t> submits_{0}, accepted_{0}, known_{0}, refused_{0}, unknown_{0};
-  std::atomic<bool> someone_is_missing_{false};  // when status() last asked
+  std::atomic<bool> someone_is_missing_{false};  // as of the last status() call
   mutable std::mutex mutex_;                     // guards execution_breakers_
   std::vector<rpc::BreakerReport> execution_breakers_;
-  MemberNames names_;  // last: what its members' calls end with uses the rest
+  MemberNames names_;  // declared last: its call callbacks use the other members
 };
 
 }  // namespace bookstore::executor_client

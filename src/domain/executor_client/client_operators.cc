@@ -1,4 +1,4 @@
-// What operators ask of the executor, through Client.
+// The operator commands of Client.
 #include <chrono>
 #include <thread>
 #include <utility>
@@ -18,14 +18,14 @@ absl::StatusOr<AdminResult> read_admin(const executor::AdminReply& reply) {
     case executor::ADMIN_OUTCOME_DONE:
       result.kind = AdminResult::Kind::kDone;
       break;
-    case executor::ADMIN_OUTCOME_REFUSED:
+    case executor::ADMIN_OUTCOME_REJECTED:
       result.kind = AdminResult::Kind::kRefused;
       break;
     case executor::ADMIN_OUTCOME_UNKNOWN_ORDER:
       result.kind = AdminResult::Kind::kUnknownOrder;
       break;
     default:
-      return absl::UnknownError("the executor gave an answer that this build does not know");
+      return absl::UnknownError("the executor returned an outcome unknown to this build");
   }
   result.code = reply.refusal_code();
   result.sentence = reply.refusal();
@@ -76,12 +76,12 @@ absl::StatusOr<typename M::Reply> Client::ask_leader(const M& method,
       if (absl::IsInvalidArgument(reply.status())) return reply;
       if (!reply.ok() && !rpc::spared_for_ms(reply.status())) {
         return absl::UnknownError(
-            "the executor did not answer, nobody knows whether it was done: " +
+            "the executor did not respond; the outcome is unknown: " +
             std::string(reply.status().message()));
       }
     }
     if (look_until.passed(clock_)) {
-      return absl::UnavailableError("no member of the executor leads; nothing was done");
+      return absl::UnavailableError("the executor has no leader; nothing was changed");
     }
     std::this_thread::sleep_for(std::chrono::milliseconds(config_.pause_max_ms / 2));
   }
@@ -97,9 +97,9 @@ absl::StatusOr<AdminResult> Client::administer(const AdminMethod& method,
   return read_admin(*reply);
 }
 
-absl::StatusOr<executor::ChangeGroupReply> Client::change_group(
-    const executor::ChangeGroupRequest& request, const CallScope& scope) {
-  return ask_leader(executor::kChangeGroup, request, scope);
+absl::StatusOr<executor::ChangeClusterReply> Client::change_group(
+    const executor::ChangeClusterRequest& request, const CallScope& scope) {
+  return ask_leader(executor::kChangeCluster, request, scope);
 }
 
 absl::StatusOr<executor::ConfigureReply> Client::configure(

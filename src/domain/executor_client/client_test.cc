@@ -1,4 +1,4 @@
-// The client against members that are real on the wire and do whatever a test wants.
+// Tests Client against scriptable fake members that run real gRPC servers.
 #include "executor_client/client.h"
 
 #include <gmock/gmock.h>
@@ -63,8 +63,8 @@ class ClientTest : public ::testing::Test {
   std::unique_ptr<Client> client_;
 };
 
-TEST_F(ClientTest, ProbesForTheLeaderOnceAndThenRemembersIt) {
-  std::atomic<int> probes{0};  // of the leader: the other's answer may come after its own
+TEST_F(ClientTest, ProbesOnceAndCachesLeader) {
+  std::atomic<int> probes{0};  // counts only the leader's; the follower's probe may finish later
   a_.status = [] { return follower(); };
   b_.status = [&, leads = b_.status] {
     ++probes;
@@ -79,7 +79,7 @@ TEST_F(ClientTest, ProbesForTheLeaderOnceAndThenRemembersIt) {
   EXPECT_EQ(client_->counters().accepted, 5u);
 }
 
-TEST_F(ClientTest, FollowsTheHintOfAMemberThatLedAMomentAgo) {
+TEST_F(ClientTest, FollowsLeaderHintFromDeposedLeader) {
   const telemetry::CapturedLog log;
   const std::string b = b_.start(clock_);
   std::atomic<bool> deposed{false};
@@ -99,7 +99,7 @@ TEST_F(ClientTest, FollowsTheHintOfAMemberThatLedAMomentAgo) {
               ElementsAre("executor_leader_changed from=" + a + " to=" + b));
 }
 
-TEST_F(ClientTest, ALeaderThatWasTakenInLaterIsFoundByTheOthers) {
+TEST_F(ClientTest, DiscoversNewlyAddedLeaderThroughFollowers) {
   const std::string newcomer = b_.start(clock_);
   a_.status = [&newcomer] {
     auto reply = follower();
@@ -116,7 +116,7 @@ TEST_F(ClientTest, ALeaderThatWasTakenInLaterIsFoundByTheOthers) {
   EXPECT_EQ(client_->leader(), newcomer);
 }
 
-TEST_F(ClientTest, AnExecutorThatIsDownIsACleanRefusal) {
+TEST_F(ClientTest, UnreachableExecutorCausesDefiniteRejection) {
   const telemetry::CapturedLog log;
   connect({kNobodyListens});
   const SubmitResult result = submit();
@@ -125,7 +125,7 @@ TEST_F(ClientTest, AnExecutorThatIsDownIsACleanRefusal) {
   EXPECT_THAT(log.of("no_leader_found"), ElementsAre(StartsWith("no_leader_found members=1 ms=")));
 }
 
-TEST_F(ClientTest, WaitsForAnElectionThatEndsInTime) {
+TEST_F(ClientTest, WaitsForElectionWithinLeaderWait) {
   std::atomic<int> probes{0};
   a_.status = [&] {
     executor::StatusReply reply = follower();
@@ -136,7 +136,7 @@ TEST_F(ClientTest, WaitsForAnElectionThatEndsInTime) {
   EXPECT_EQ(submit().kind, Kind::kAccepted);
 }
 
-TEST_F(ClientTest, TheMachinesRefusalsComeThrough) {
+TEST_F(ClientTest, PropagatesExecutorRejections) {
   std::atomic<executor::SubmitOutcome> outcome{executor::SUBMIT_OUTCOME_QUEUE_FULL};
   a_.submit = [&](const auto&) { return answer(outcome); };
   connect({a_.start(clock_)});
@@ -147,7 +147,7 @@ TEST_F(ClientTest, TheMachinesRefusalsComeThrough) {
   EXPECT_EQ(submit().refusal, "disk_full");
 }
 
-TEST_F(ClientTest, ASubmitThatFailedIsNeverSentAgainButAskedFor) {
+TEST_F(ClientTest, FailedSubmitIsPolledInsteadOfResent) {
   std::atomic<int> submits{0}, asks{0};
   a_.submit = [&](const auto&) -> absl::StatusOr<executor::SubmitReply> {
     ++submits;
@@ -164,7 +164,7 @@ TEST_F(ClientTest, ASubmitThatFailedIsNeverSentAgainButAskedFor) {
   EXPECT_EQ(submits, 1);
 }
 
-TEST_F(ClientTest, EvenARefusalByTheServersPoolProvesNothing) {
+TEST_F(ClientTest, LoadSheddingByServerGivesUnknownOutcome) {
   a_.submit = [](const auto&) -> absl::StatusOr<executor::SubmitReply> {
     return rpc::refuse(absl::StatusCode::kResourceExhausted, "overloaded", "full", true);
   };
@@ -172,7 +172,7 @@ TEST_F(ClientTest, EvenARefusalByTheServersPoolProvesNothing) {
   EXPECT_EQ(submit(300).kind, Kind::kUnknown);
 }
 
-TEST_F(ClientTest, WhenNobodyCanSayTheOutcomeIsUnknownAtTheDeadline) {
+TEST_F(ClientTest, UnresolvedSubmitIsUnknownAtDeadline) {
   const telemetry::CapturedLog log;
   std::latch release(1);
   a_.submit = [&](const auto&) {
@@ -180,19 +180,19 @@ TEST_F(ClientTest, WhenNobodyCanSayTheOutcomeIsUnknownAtTheDeadline) {
     return answer(executor::SUBMIT_OUTCOME_ACCEPTED);
   };
   connect({a_.start(clock_)});
-  EXPECT_EQ(submit(700).kind, Kind::kUnknown) << "the machine does not know it yet";
+  EXPECT_EQ(submit(700).kind, Kind::kUnknown) << "the state machine does not have the order yet";
   EXPECT_THAT(log.of("submit_unknown"),
               ElementsAre(StartsWith("submit_unknown order_id=ord_1 ms=")));
   release.count_down();
-  a_.server.reset();  // the handler leaves before its latch does
+  a_.server.reset();  // the handler must return before the latch is destroyed
 }
 
-TEST_F(ClientTest, AnyMemberMaySayThatTheMachineHasTheOrder) {
+TEST_F(ClientTest, FollowerCanConfirmSubmittedOrder) {
   a_.submit = [&](const auto&) -> absl::StatusOr<executor::SubmitReply> {
     return absl::UnavailableError("lost");
   };
   a_.get_order = [](const auto&) -> absl::StatusOr<executor::GetOrderReply> {
-    return absl::UnavailableError("gone");
+    return absl::UnavailableError("unreachable");
   };
   b_.status = c_.status = [] { return follower(); };
   c_.get_order = [](const auto&) { return in_state(executor::ORDER_STATE_ACCEPTED, 4); };
@@ -202,21 +202,21 @@ TEST_F(ClientTest, AnyMemberMaySayThatTheMachineHasTheOrder) {
   EXPECT_EQ(result.state, executor::ORDER_STATE_ACCEPTED);
 }
 
-TEST_F(ClientTest, AnOutcomeThatThisBuildDoesNotKnowProvesNothing) {
+TEST_F(ClientTest, UnrecognisedOutcomeGivesUnknownOutcome) {
   a_.submit = [](const auto&) { return answer(executor::SUBMIT_OUTCOME_UNSPECIFIED); };
   connect({a_.start(clock_)});
   EXPECT_EQ(submit(200).kind, Kind::kUnknown);
 }
 
-TEST_F(ClientTest, ALeaderThatDiedIsProbedFirstWhenItWasHeardOfLongAgo) {
+TEST_F(ClientTest, StaleLeaderIsProbedBeforeSubmit) {
   client_ = std::make_unique<Client>(
       Client::Config{.members = {a_.start(clock_)}, .leader_fresh_ms = -1}, clock_, random_);
   ASSERT_EQ(submit().kind, Kind::kAccepted);
   a_.server.reset();
-  EXPECT_EQ(submit().kind, Kind::kRefused) << "nothing was started, so nothing is unknown";
+  EXPECT_EQ(submit().kind, Kind::kRefused) << "no Submit was sent, so the outcome is definite";
 }
 
-TEST_F(ClientTest, AnOpenCircuitIsARefusalBecauseNothingWasSent) {
+TEST_F(ClientTest, OpenBreakerCausesDefiniteRejection) {
   connect({kNobodyListens});
   for (int i = 0; i < 12; ++i) {
     const SubmitResult result = submit(200);
@@ -225,7 +225,7 @@ TEST_F(ClientTest, AnOpenCircuitIsARefusalBecauseNothingWasSent) {
   }
 }
 
-TEST_F(ClientTest, ReadingFindsTheLatestStateThatAnyMemberKnows) {
+TEST_F(ClientTest, GetOrderReturnsNewestStateOfAnyMember) {
   a_.get_order = [](const auto&) { return executor::GetOrderReply(); };
   b_.get_order = [](const auto&) { return in_state(executor::ORDER_STATE_COMPLETED, 7); };
   connect({a_.start(clock_), b_.start(clock_), kNobodyListens});
@@ -235,7 +235,7 @@ TEST_F(ClientTest, ReadingFindsTheLatestStateThatAnyMemberKnows) {
   EXPECT_EQ(view->index, 7u);
 }
 
-TEST_F(ClientTest, AnOrderNobodyKnowsIsNotTheSameAsNobodyThere) {
+TEST_F(ClientTest, GetOrderDistinguishesUnknownOrderFromUnreachableCluster) {
   connect({a_.start(clock_)});
   const auto unknown = get_order();
   ASSERT_TRUE(unknown.ok()) << unknown.status();
@@ -244,7 +244,7 @@ TEST_F(ClientTest, AnOrderNobodyKnowsIsNotTheSameAsNobodyThere) {
   EXPECT_EQ(get_order().status().code(), absl::StatusCode::kUnavailable);
 }
 
-TEST_F(ClientTest, StatusSaysForEveryMemberWhatItSaidOrWhyNot) {
+TEST_F(ClientTest, StatusReturnsReplyOrErrorPerMember) {
   const std::string a = a_.start(clock_);
   connect({a, kNobodyListens});
   const auto statuses = client_->status(within(5'000));
@@ -255,7 +255,7 @@ TEST_F(ClientTest, StatusSaysForEveryMemberWhatItSaidOrWhyNot) {
   EXPECT_EQ(client_->leader(), a);
 }
 
-TEST_F(ClientTest, MembersBehindANameAreLookedUpAgainWhenOneIsMissing) {
+TEST_F(ClientTest, DnsNameIsResolvedAgainWhenMemberIsUnreachable) {
   FakeExecutor first, second;
   std::vector<std::string> behind = {first.start(clock_), kNobodyListens};
   int looked_up = 0;
@@ -277,11 +277,11 @@ TEST_F(ClientTest, MembersBehindANameAreLookedUpAgainWhenOneIsMissing) {
   EXPECT_EQ(addresses(), behind);
   EXPECT_EQ(looked_up, 2);
   EXPECT_EQ(addresses(), behind);
-  EXPECT_EQ(looked_up, 2) << "all answer and one leads";
+  EXPECT_EQ(looked_up, 2) << "no lookup while all members respond and one is the leader";
   EXPECT_EQ(submit().kind, Kind::kAccepted);
 }
 
-TEST_F(ClientTest, ANameOfThisMachineHasItsAddresses) {
+TEST_F(ClientTest, ResolveExpandsDnsNamesOnly) {
   const auto found = look_up({"10.0.0.1:7201", "dns:///localhost:7202"});
   ASSERT_GE(found.size(), 2u);
   EXPECT_EQ(found[0], "10.0.0.1:7201");
@@ -289,7 +289,7 @@ TEST_F(ClientTest, ANameOfThisMachineHasItsAddresses) {
   EXPECT_THAT(look_up({"dns:///no-such-name.invalid:7201"}), ::testing::IsEmpty());
 }
 
-TEST_F(ClientTest, AnOperatorsRequestGoesToTheLeader) {
+TEST_F(ClientTest, AdminRequestGoesToLeader) {
   std::atomic<int> followers_asked{0};
   a_.status = [] { return follower(); };
   a_.abort_order = [&](const auto&) {
@@ -299,7 +299,7 @@ TEST_F(ClientTest, AnOperatorsRequestGoesToTheLeader) {
   b_.abort_order = [](const auto& request) {
     EXPECT_EQ(request.order_id(), "ord_1");
     executor::AdminReply reply;
-    reply.set_outcome(executor::ADMIN_OUTCOME_REFUSED);
+    reply.set_outcome(executor::ADMIN_OUTCOME_REJECTED);
     reply.set_refusal_code("decided_commit");
     reply.set_state(executor::ORDER_STATE_EXECUTING);
     return reply;
@@ -314,7 +314,7 @@ TEST_F(ClientTest, AnOperatorsRequestGoesToTheLeader) {
   EXPECT_EQ(followers_asked, 0);
 }
 
-TEST_F(ClientTest, AnOperatorsRequestFollowsTheLeadershipAndNeverGuesses) {
+TEST_F(ClientTest, AdminRequestFollowsLeaderChangeButIsNotRetriedAfterError) {
   std::atomic<bool> deposed{false};
   std::atomic<int> done{0};
   a_.status = [&] {
@@ -340,17 +340,17 @@ TEST_F(ClientTest, AnOperatorsRequestFollowsTheLeadershipAndNeverGuesses) {
   connect({a_.start(clock_), b_.start(clock_)});
   const auto retried = client_->retry_order("ord_1", within(5'000));
   EXPECT_EQ(retried.status().code(), absl::StatusCode::kUnknown);
-  EXPECT_EQ(done, 1) << "what may have been done is not asked for twice";
+  EXPECT_EQ(done, 1) << "a request with an unknown outcome must not be resent";
 }
 
-TEST_F(ClientTest, WithoutALeaderAnOperatorIsToldThatNothingWasDone) {
+TEST_F(ClientTest, AdminRequestWithoutLeaderIsUnavailable) {
   a_.status = [] { return follower(); };
   connect({a_.start(clock_), kNobodyListens});
   EXPECT_EQ(client_->abort_order("ord_1", within(5'000)).status().code(),
             absl::StatusCode::kUnavailable);
 }
 
-TEST_F(ClientTest, TheLeaderDescribesAnOrder) {
+TEST_F(ClientTest, DescribeOrderPrefersLeader) {
   a_.describe_order = [](const auto&) {
     executor::DescribeOrderReply reply;
     reply.mutable_order()->set_index(9);
@@ -369,7 +369,7 @@ TEST_F(ClientTest, TheLeaderDescribesAnOrder) {
   EXPECT_EQ(described->waits_for(), "payment prepare");
 }
 
-TEST_F(ClientTest, ManyAtOnceAllEndOnce) {
+TEST_F(ClientTest, ConcurrentSubmitsEachCompleteOnce) {
   connect({a_.start(clock_), kNobodyListens});
   constexpr int kSubmits = 200;
   std::atomic<int> accepted{0};
@@ -383,7 +383,7 @@ TEST_F(ClientTest, ManyAtOnceAllEndOnce) {
       });
     }
   }
-  // The server's pool may shed some: those are unknown, never lost.
+  // The server may shed some calls. Those must be counted, not lost.
   EXPECT_GT(accepted, 0);
   EXPECT_EQ(client_->counters().submits, 200u);
   EXPECT_EQ(

@@ -13,7 +13,7 @@ namespace {
 namespace executor = contracts::executor;
 using Row = GroupReport::Row;
 
-// So many entries are on their way to a member that keeps up.
+// A healthy member may lag by up to this many in-flight entries.
 constexpr uint64_t kFarBehind = 1'000;
 
 const executor::Member* named(const executor::StatusReply* leader, uint64_t id) {
@@ -24,7 +24,7 @@ const executor::Member* named(const executor::StatusReply* leader, uint64_t id) 
   return nullptr;
 }
 
-// Who belongs to the group as somebody who answers has it.
+// Returns the membership as reported by the leader, or else by the first responding member.
 std::map<uint64_t, executor::Member> group_of(const std::vector<MemberStatus>& members) {
   std::map<uint64_t, executor::Member> group;
   const executor::StatusReply* newest = leader_of(members);
@@ -58,7 +58,7 @@ Row row_of(const executor::StatusReply& status, const std::string& address,
   const executor::Member* const member = named(leader, row.id);
   if (member != nullptr && member->role() == executor::MEMBER_ROLE_LEARNER) row.role = "learner";
   if (leader != nullptr && leader->member() == row.id) row.role = "leader";
-  if (status.outside() || (leader != nullptr && member == nullptr)) row.role = "outside";
+  if (status.outside() || (leader != nullptr && member == nullptr)) row.role = "non_member";
   if (leader != nullptr && leader->last_index() > row.last) {
     row.behind = leader->last_index() - row.last;
   }
@@ -72,19 +72,19 @@ void explain_participant(GroupReport& report, const executor::StatusReply& leade
   const bool told = breaker != leader.breakers().end();
   if (told && breaker->state() == "forced_open") {
     report.why.push_back(absl::StrCat(participant,
-                                      " is switched off by a person: accepted orders wait until "
-                                      "that ends ('./bookstore breakers' says how)"));
+                                      " is disabled by a breaker override: accepted orders wait until "
+                                      "the override is removed (see './bookstore breakers')"));
   } else if (paused && told && breaker->state() == "closed" && breaker->calls().failures() == 0) {
     report.why.push_back(
         absl::StrCat(participant,
-                     " was not asked for a while and has not failed: accepted orders go on within "
-                     "seconds, once the executor has the database"));
+                     " is paused but has not failed: accepted orders resume within "
+                     "seconds, once the executor can reach the database"));
   } else if (paused) {
-    // The supervisor starts again what has ended, and a process that hangs has not.
+    // The supervisor restarts a process that has exited, but not one that hangs.
     report.why.push_back(absl::StrCat(
         participant,
-        " does not answer: accepted orders wait until it does. ./bookstore status shows whether it "
-        "lacks the database, or hangs (then kill -9 has it started again)"));
+        " is not responding: accepted orders wait until it recovers. ./bookstore status shows whether it "
+        "has lost the database or hangs (if it hangs, kill -9 it to trigger a restart)"));
   }
 }
 
@@ -93,21 +93,21 @@ void explain(GroupReport& report, size_t voters, size_t answering,
   if (report.leader == 0) {
     report.why.push_back(
         voters == 0
-            ? "no member of the order executor answers: new orders are refused, accepted ones wait"
-            : absl::StrCat("nobody leads: ", answering, " of ", voters, " members answer and ",
+            ? "no order executor member responds: new orders are rejected, accepted orders wait"
+            : absl::StrCat("no leader: ", answering, " of ", voters, " members respond and ",
                            voters / 2 + 1,
-                           " are needed; new orders are refused, accepted ones "
-                           "wait. Bring the silent ones back"));
+                           " are needed; new orders are rejected, accepted orders "
+                           "wait. Restart the unreachable members"));
   }
   for (const Row& row : report.members) {
     const std::string who = row.id == 0 ? "the member at " + row.address
                                         : absl::StrCat("member ", row.id, " (", row.address, ")");
-    if (row.role == "silent") {
-      report.why.push_back(absl::StrCat(who, " does not answer: ", row.problem));
+    if (row.role == "unreachable") {
+      report.why.push_back(absl::StrCat(who, " is not responding: ", row.problem));
     } else if (row.reads != 0 && row.reads < report.format) {
       report.why.push_back(absl::StrCat(
-          who, " is too old for this group: it reads formats up to ", row.reads,
-          " and the group writes ", report.format, "; install version ",
+          who, " is too old for this cluster: it reads formats up to ", row.reads,
+          " and the cluster writes ", report.format, "; install version ",
           format_version.empty() ? "that the others run" : format_version, " or a newer one"));
     } else if (!row.problem.empty() && !row.problem.starts_with("no_leader")) {
       report.why.push_back(absl::StrCat(who, ": ", row.problem));
@@ -143,11 +143,11 @@ GroupReport report_group(const std::vector<MemberStatus>& members) {
     const auto known = group.extract(member.status->member());
     answering += !known.empty() && known.mapped().role() == executor::MEMBER_ROLE_VOTER;
   }
-  // Those that the others know, and those that nobody can say anything of.
+  // Add the unreachable members. Their ids come from the membership, where it lists their address.
   for (const MemberStatus& member : members) {
     if (member.status.ok()) continue;
     Row row{.address = member.address,
-            .role = "silent",
+            .role = "unreachable",
             .problem = base::str(member.status.status().message())};
     for (const auto& [id, known] : group) {
       if (known.address() == member.address) row.id = id;
@@ -174,9 +174,9 @@ json::Object to_json(const GroupReport& report) {
                                    {"behind", row.behind},
                                    {"snapshot", row.snapshot},
                                    {"version", row.version},
-                                   {"reads", row.reads},
-                                   {"compared", row.compared},
-                                   {"state", absl::StrCat(absl::Hex(row.state, absl::kZeroPad16))},
+                                   {"max_readable_format", row.reads},
+                                   {"state_index", row.compared},
+                                   {"state_hash", absl::StrCat(absl::Hex(row.state, absl::kZeroPad16))},
                                    {"problem", row.problem},
                                    {"sync_p99_ms", row.sync_p99_ms}});
   }
@@ -185,14 +185,14 @@ json::Object to_json(const GroupReport& report) {
   const json::Object orders{{"waiting", report.waiting},
                             {"executing", report.executing},
                             {"needs_attention", report.parked}};
-  return {{"group", report.name},
+  return {{"name", report.name},
           {"leader", report.leader == 0 ? json::Value(nullptr) : json::Value(report.leader)},
           {"term", report.term},
           {"quorum", report.quorum},
           {"format", report.format},
           {"orders", report.leader == 0 ? json::Value(nullptr) : json::Value(orders)},
           {"members", std::move(members)},
-          {"why", std::move(why)}};
+          {"issues", std::move(why)}};
 }
 
 std::vector<std::string> further_addresses(const std::vector<MemberStatus>& members) {

@@ -9,36 +9,40 @@
 
 namespace bookstore::executor_client {
 
-// The order executor's group as one picture, out of what each member says of itself. Pure.
+// A summary of the order executor cluster, built from the members' Status replies. Shown by the
+// `cluster` commands and the admin API.
 struct GroupReport {
   struct Row {
-    uint64_t id = 0;  // 0: it did not answer, and nobody knows it
+    uint64_t id = 0;  // 0 if the member is unreachable and its id is unknown
     std::string address;
-    std::string role;  // leader, follower, learner, outside, silent
+    std::string role;  // leader, follower, learner, non_member or unreachable
     uint64_t term = 0, last = 0, committed = 0, applied = 0, snapshot = 0;
-    uint64_t behind = 0;  // entries that the leader has and it has not
+    uint64_t behind = 0;  // log entries behind the leader
     std::string version;
-    uint32_t reads = 0;  // the newest format that it does; 0: nobody knows
-    // The last entry after which states were compared, and its own; 0: not yet.
+    uint32_t reads = 0;  // 0 if unknown
+    // The log index of the last state hash check (0 if none yet) and this member's hash at that
+    // index.
     uint64_t compared = 0, state = 0;
-    std::string problem;     // in its own words, or why it does not answer
-    double sync_p99_ms = 0;  // of its log's writes, over the last minute
+    std::string problem;  // as reported by the member, or the error of the Status call
+    double sync_p99_ms = 0;  // p99 log sync latency over the last minute
   };
-  std::string name;     // that all members share; empty: nobody says
-  uint64_t leader = 0;  // 0: nobody leads
+  std::string name;  // cluster name; empty without a leader
+  uint64_t leader = 0;  // 0 without a leader
   uint64_t term = 0;
-  uint64_t quorum = 0;  // members that decide together; 0: nobody says who belongs to the group
-  uint32_t format = 0;  // of what the group writes; 0: nobody says
-  uint64_t waiting = 0, executing = 0, parked = 0;  // orders, at the leader
-  std::vector<Row> members;                         // by id
-  // What is wrong and what helps, one sentence each; empty: all is well.
+  uint64_t quorum = 0;  // voters needed for a majority; 0 if the membership is unknown
+  uint32_t format = 0;  // format that the cluster writes; 0 without a leader
+  uint64_t waiting = 0, executing = 0, parked = 0;  // order counts on the leader
+  std::vector<Row> members;  // sorted by id
+  // One message per problem, with the remedy where known. Empty if the cluster is healthy.
   std::vector<std::string> why;
 };
 
+// Builds the report from the result of Client::status(). Performs no I/O.
 GroupReport report_group(const std::vector<MemberStatus>& members);
+// Returns the report in the `Cluster` schema of openapi.json.
 json::Object to_json(const GroupReport& report);
 
-// Addresses that the members name and `members` lacks.
+// Returns the addresses that appear in the members' replies but are not in `members`, sorted.
 std::vector<std::string> further_addresses(const std::vector<MemberStatus>& members);
 
 }  // namespace bookstore::executor_client

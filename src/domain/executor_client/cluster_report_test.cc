@@ -21,34 +21,34 @@ contracts::executor::StatusReply leading_alone() {
   return status;
 }
 
-TEST(GroupReport, ALeaderThatServesEverybodyIsNoNews) {
+TEST(ClusterReport, HealthyClusterHasNoIssues) {
   EXPECT_THAT(report_group({{"a:1", leading_alone()}}).why, IsEmpty());
 }
 
-TEST(GroupReport, ASilentParticipantIsWhyOrdersWait) {
+TEST(ClusterReport, ReportsUnresponsiveParticipant) {
   auto status = leading_alone();
   status.set_inventory_paused(true);
   EXPECT_THAT(report_group({{"a:1", status}}).why,
-              ElementsAre(StartsWith("inventory does not answer: accepted orders wait")));
+              ElementsAre(StartsWith("inventory is not responding: accepted orders wait")));
 }
 
-TEST(GroupReport, WhatAPersonSwitchedOffIsNotCalledSilentNorIsItAfterItsRelease) {
+TEST(ClusterReport, BreakerOverrideIsNotReportedAsUnresponsive) {
   auto leader = leading_alone();
   leader.set_payment_paused(true);
   auto& breaker = *leader.add_breakers();
   breaker.set_target("payment");
   breaker.set_state("forced_open");
   EXPECT_THAT(report_group({{"a:1", leader}}).why,
-              ElementsAre(StartsWith("payment is switched off")));
+              ElementsAre(StartsWith("payment is disabled by a breaker override")));
   breaker.set_state("closed");
   EXPECT_THAT(report_group({{"a:1", leader}}).why,
-              ElementsAre(StartsWith("payment was not asked")));
+              ElementsAre(StartsWith("payment is paused but has not failed")));
 }
 
-TEST(GroupReport, WhatNobodySaysIsNotZero) {
+TEST(ClusterReport, OrderCountsAreNullWithoutLeader) {
   const GroupReport report = report_group({{"a:1", absl::DeadlineExceededError("too late")}});
   EXPECT_TRUE(to_json(report).at("orders").is_null());
-  EXPECT_THAT(report.why, ::testing::Contains(StartsWith("the member at a:1 does not answer")));
+  EXPECT_THAT(report.why, ::testing::Contains(StartsWith("the member at a:1 is not responding")));
 }
 
 }  // namespace

@@ -39,7 +39,7 @@ std::vector<std::string> addresses_behind(std::string_view name_and_port) {
 }
 
 constexpr size_t kMembersKept = 8;
-constexpr size_t kLearnedMax = 5;  // as many as a group may have
+constexpr size_t kLearnedMax = 5;  // the oldest learned address is dropped beyond this
 
 }  // namespace
 
@@ -66,7 +66,7 @@ MemberNames::MemberNames(std::vector<std::string> names, LookUp look_up, const b
                          base::Random& random)
     : names_(std::move(names)), look_up_(std::move(look_up)), clock_(clock), random_(random) {
   std::vector<std::string> found = look_up_(names_);
-  // A name that nobody knows yet is tried as it is: gRPC finds one of its addresses later.
+  // If nothing resolves yet, pass the names to gRPC, which resolves them to one address later.
   if (found.empty()) found = names_;
   members_.push_back(std::make_shared<Members>(found, clock_, random_));
 }
@@ -102,10 +102,10 @@ void MemberNames::use(std::vector<std::string> found) {
     }
   }
   if (found == before) return;
-  telemetry::log(telemetry::Level::kInfo, "executor_members_moved",
+  telemetry::log(telemetry::Level::kInfo, "executor_addresses_changed",
                  {{"from", absl::StrJoin(before, ",")}, {"to", absl::StrJoin(found, ",")}});
   auto members = std::make_shared<Members>(found, clock_, random_);
-  std::shared_ptr<Members> oldest;  // ends outside the lock
+  std::shared_ptr<Members> oldest;  // destroyed after the lock is released
   const std::lock_guard lock(mutex_);
   members_.push_back(std::move(members));
   if (members_.size() <= kMembersKept) return;

@@ -13,26 +13,28 @@
 
 namespace bookstore::executor_client {
 
-// Whether a name stands for all members, each at one of its addresses:
+// Returns true if `member` is a DNS name whose addresses are the cluster's members, such as
 // "dns:///executors.shop.internal:7201".
 bool stands_for_all(const std::string& member);
 
-// HOST:PORT of every member: what is behind such names, sorted, and the others as they are. A name
-// that nobody knows now has no members. Blocks as long as the machine's resolver does.
+// Returns HOST:PORT for every member. DNS names expand to their sorted addresses, or to nothing if
+// they do not resolve; other entries are returned unchanged. Blocks in the system resolver.
 std::vector<std::string> look_up(const std::vector<std::string>& members);
 
-// The members as they were last looked up. Any thread.
+// Resolves the configured member names for Client and holds the current Members, which is replaced
+// when the addresses change. Thread-safe.
 class MemberNames {
  public:
   using LookUp = std::function<std::vector<std::string>(const std::vector<std::string>&)>;
   MemberNames(std::vector<std::string> names, LookUp look_up, const base::Clock& clock,
               base::Random& random);
 
-  // A call goes on with those that it began with.
+  // Returns the current members. A call in progress keeps using the set that it started with.
   std::shared_ptr<Members> members() const;
-  // When somebody is missing. Nothing where no name stands for all.
+  // Resolves the names again, for use when a member is unreachable. Does nothing without a DNS
+  // name.
   void look_up_again();
-  // One that nobody named here, but the group itself: an operator took it in later.
+  // Adds an address that was not configured but reported by the cluster, for a member added later.
   void learn(const std::string& address);
 
  private:
@@ -42,9 +44,9 @@ class MemberNames {
   const LookUp look_up_;
   const base::Clock& clock_;
   base::Random& random_;
-  mutable std::mutex mutex_;  // guards what follows
-  // The newest at the end. Those before it stay a while: they end with their last call, and whoever
-  // lets go of them waits for it.
+  mutable std::mutex mutex_;  // guards the fields below
+  // Newest last. Older sets are kept for a while, because destroying one blocks until its calls
+  // end.
   std::deque<std::shared_ptr<Members>> members_;
   std::vector<std::string> learned_;
 };

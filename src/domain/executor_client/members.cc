@@ -8,7 +8,7 @@
 namespace bookstore::executor_client {
 namespace {
 
-// The orchestrator asks every second; a leader that went silent is no reason to refuse anybody.
+// The orchestrator polls Status every second. An older disk-full report must not cause rejections.
 constexpr base::DurationMs kStatusFreshMs = 5'000;
 
 }  // namespace
@@ -16,7 +16,7 @@ constexpr base::DurationMs kStatusFreshMs = 5'000;
 Members::Members(const std::vector<std::string>& addresses, const base::Clock& clock,
                  base::Random& random)
     : addresses_(addresses), clock_(clock) {
-  BOOKSTORE_CHECK(!addresses_.empty(), "an executor has at least one member");
+  BOOKSTORE_CHECK(!addresses_.empty(), "at least one executor address is required");
   for (const std::string& address : addresses_) {
     clients_.push_back(std::make_unique<rpc::Client>(
         rpc::Client::Config{.peer = "executor", .addresses = {address}}, clock, random));

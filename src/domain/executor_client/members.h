@@ -17,9 +17,9 @@
 
 namespace bookstore::executor_client {
 
-// The executor's members as this process sees them: a client for each (so that one dead member
-// opens its own breaker only), who led when last heard, and what the leader said of its time and
-// its disk. Any thread.
+// One set of executor members as seen by Client: an RPC client per member (so that a dead member
+// opens only its own breaker), the last known leader and term, and the leader's replicated time and
+// disk state. Members are identified by their index in `addresses`. Thread-safe.
 class Members {
  public:
   Members(const std::vector<std::string>& addresses, const base::Clock& clock,
@@ -34,23 +34,25 @@ class Members {
 
   void heard_leader(size_t member);
   void forget_leader(size_t member);
-  // Empty when nobody led, or that was heard longer ago than `age_max_ms`.
+  // Returns the cached leader, or empty if there is none or its last response is older than
+  // `age_max_ms`.
   std::optional<size_t> leader(base::DurationMs age_max_ms) const;
 
-  // The highest term that any reply has named.
+  // Returns the highest term seen in any reply.
   uint64_t term() const;
   void heard_term(uint64_t term);
 
-  // Replicated time as a leader told it just now; 0: it did not.
+  // Records the replicated time that a leader just reported. Ignores 0.
   void heard_time(base::WallMs time_ms);
   void heard_status(const contracts::executor::StatusReply& status);
-  // As last told, carried on by our steady clock.
+  // Returns the last recorded replicated time, advanced by the local steady clock.
   std::optional<base::WallMs> time_ms() const;
-  // A leader said so, a moment ago.
+  // Returns true if the leader reported a full disk within the last 5 s.
   bool disk_full() const;
 
-  // One read-only call to every member at once. Blocks until all have answered or `enough` is true
-  // of an answer; the others then have UNAVAILABLE.
+  // call_all() sends one read-only call to all members in parallel. It blocks until all calls have
+  // ended or `enough` returns true for a reply; calls still in flight are then reported as
+  // UNAVAILABLE.
   template <class M>
   using Replies = std::vector<absl::StatusOr<typename M::Reply>>;
   template <class M>
@@ -64,7 +66,7 @@ class Members {
         answers->put({member, std::move(reply)});
       });
     }
-    Replies<M> replies(size(), absl::UnavailableError("no answer yet"));
+    Replies<M> replies(size(), absl::UnavailableError("no response yet"));
     for (size_t missing = size(); missing > 0; --missing) {
       auto [member, reply] = answers->take();
       replies[member] = std::move(reply);
@@ -77,15 +79,15 @@ class Members {
   const std::vector<std::string> addresses_;
   const base::Clock& clock_;
 
-  mutable std::mutex mutex_;  // guards what follows
+  mutable std::mutex mutex_;  // guards the fields below
   std::optional<size_t> leader_;
-  std::optional<size_t> last_leader_;  // also when it is not trusted any more
+  std::optional<size_t> last_leader_;  // kept after forget_leader(), to log leader changes
   base::SteadyMs leader_heard_at_ms_ = 0;
   uint64_t term_ = 0;
-  std::optional<base::DurationMs> time_ahead_ms_;  // replicated time less our steady clock
-  std::optional<base::SteadyMs> disk_full_at_ms_;  // when a leader last said so
+  std::optional<base::DurationMs> time_ahead_ms_;  // replicated time minus the local steady clock
+  std::optional<base::SteadyMs> disk_full_at_ms_;  // when a leader last reported a full disk
 
-  // Last, so that they end first: what their calls end with uses the rest.
+  // Declared last so that they are destroyed first: their callbacks use the other fields.
   std::vector<std::unique_ptr<rpc::Client>> clients_;
 };
 

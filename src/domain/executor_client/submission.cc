@@ -51,7 +51,7 @@ Submission::Step Submission::submitted(std::optional<Answer> answer,
       return {.kind = Kind::kAccepted};
     case Answer::kKnown:
       return {.kind = Kind::kKnown};
-    case Answer::kExpired:  // and so is whatever may still be on its way
+    case Answer::kExpired:  // any earlier attempt still in flight has expired too
       return {.kind = Kind::kRefused, .refusal = "expired"};
     case Answer::kQueueFull:
       if (unknown_) return ask_later(now_ms);
@@ -59,7 +59,8 @@ Submission::Step Submission::submitted(std::optional<Answer> answer,
     case Answer::kDiskFull:
       if (unknown_) return ask_later(now_ms);
       refusal_ = "disk_full";
-      // Another member may lead with more room; alone, waiting helps nobody.
+      // In a cluster, a member with more space may become leader. With one member, waiting cannot
+      // help.
       if (config_.members == 1) return stopped();
       return look_again(now_ms);
     case Answer::kNotLeader:

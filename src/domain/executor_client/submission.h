@@ -10,10 +10,10 @@
 
 namespace bookstore::executor_client {
 
-// The protocol of one submission, without I/O: events in, the next step out. Here docs/protocol.md
-// S4 and S5 are kept: a Submit is started again only when the executor itself proved that the one
-// before is not in its log, and `refused` is said only with a proof that no try can still arrive
-// there. One thread at a time.
+// The client-side state machine for submitting one order, driven by Client::submit(). It performs
+// no I/O: each method takes an event and returns the next step. It enforces docs/protocol.md S4 and
+// S5: a Submit is resent only after the executor has proved that the previous one is not in its
+// log, and the result is kRejected only if no attempt can still reach the log. Not thread-safe.
 class Submission {
  public:
   struct Config {
@@ -24,18 +24,18 @@ class Submission {
     base::SteadyMs deadline_ms = 0;
   };
 
-  // The executor's own answers to Submit.
+  // The outcomes that the executor itself returns for Submit.
   enum class Answer { kAccepted, kKnown, kNotLeader, kQueueFull, kExpired, kDiskFull };
 
   struct Step {
     enum class Kind {
-      kProbe,   // Status at every member, then probed()
-      kSubmit,  // Submit to `member`, then submitted() or not_sent()
-      kAsk,     // GetOrder at every member, then asked()
+      kProbe,  // call Status on all members, then probed()
+      kSubmit,  // send Submit to `member`, then submitted() or not_sent()
+      kAsk,  // call GetOrder on all members, then queried()
       kPause,   // wait `pause_ms`, then paused()
       kAccepted,
       kKnown,
-      kRefused,  // for `refusal`
+      kRefused,  // see `rejection`
       kUnknown,
     };
     Kind kind = Kind::kProbe;
@@ -46,30 +46,32 @@ class Submission {
     bool final() const { return kind >= Kind::kAccepted; }
   };
 
-  // What a member said to a read-only probe; empty when it did not answer.
+  // A member's reply to a Status probe. An empty optional stands for no reply.
   struct Probe {
     bool leader = false;
     uint64_t term = 0;
   };
 
-  // An old leader that was cut off may not know yet: of several the one of the highest term leads.
+  // Returns the member that claims leadership in the highest term, if any. A partitioned former
+  // leader may still claim it in a lower term.
   static std::optional<size_t> leader_among(const std::vector<std::optional<Probe>>& probes);
 
   explicit Submission(Config config) : config_(config) {}
 
-  // `leader`: the member that is known to lead right now, if any.
+  // `leader` is the cached leader, if there is a recent one.
   Step start(std::optional<size_t> leader, base::SteadyMs now_ms);
   Step probed(const std::vector<std::optional<Probe>>& probes, base::SteadyMs now_ms);
-  // Empty: the Submit was started and ended in anything but the executor's own reply.
+  // An empty `outcome` means that the Submit was sent but ended without the executor's own reply.
   Step submitted(std::optional<Answer> answer, std::optional<size_t> leader_hint,
                  base::SteadyMs now_ms);
-  // The Submit never left this process.
+  // Reports that the Submit never left this process.
   Step not_sent(base::SteadyMs now_ms);
-  // `later_leader`: leads a later term than that of the last Submit, and does not know the order.
-  // Then the log will never have that Submit, and the same may be sent again.
+  // `known` is true if any member has the order. `later_leader` is a member that leads a later term
+  // than the last Submit's and does not have the order; that Submit can then never commit and may
+  // be resent.
   Step asked(bool known, std::optional<size_t> later_leader, base::SteadyMs now_ms);
   Step paused(base::SteadyMs now_ms);
-  // The caller gives up.
+  // Returns the final step for a caller that gives up now.
   Step stopped() const;
 
  private:
@@ -81,11 +83,11 @@ class Submission {
   const Config config_;
   int64_t retries_ = 0;  // Pauses since the backoff was last reset.
   base::SteadyMs look_until_ms_ = 0;
-  std::vector<size_t> redirected_;  // since the last probe, against a circle of hints
+  std::vector<size_t> redirected_;  // members tried since the last probe; breaks redirect loops
   std::string_view refusal_ = "no_leader";
-  bool in_flight_ = false;  // a Submit is started and not answered
-  // A Submit ended without an answer. It may be on its way still, so from here on a refusal of
-  // another one proves nothing, and without a proof the order is asked for.
+  bool in_flight_ = false;  // a Submit has been sent and has not completed
+  // True once a Submit has ended without a reply. It may still arrive, so rejections of later
+  // attempts prove nothing, and the order is polled instead.
   bool unknown_ = false;
 };
 

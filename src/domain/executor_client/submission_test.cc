@@ -21,7 +21,7 @@ std::vector<std::optional<Submission::Probe>> nobody(size_t members) {
   return std::vector<std::optional<Submission::Probe>>(members);
 }
 
-TEST(Submission, AFreshLeaderIsGivenTheOrderWithoutAProbe) {
+TEST(Submission, CachedLeaderIsUsedWithoutProbe) {
   Submission submission(kThree);
   const Step step = submission.start(2, kStart);
   EXPECT_EQ(step.kind, Kind::kSubmit);
@@ -29,7 +29,7 @@ TEST(Submission, AFreshLeaderIsGivenTheOrderWithoutAProbe) {
   EXPECT_EQ(submission.submitted(Answer::kAccepted, {}, kStart + 5).kind, Kind::kAccepted);
 }
 
-TEST(Submission, OfTwoThatClaimToLeadTheHigherTermIsBelieved) {
+TEST(Submission, PrefersLeaderWithHighestTerm) {
   Submission submission(kThree);
   ASSERT_EQ(submission.start({}, kStart).kind, Kind::kProbe);
   const Step step = submission.probed(
@@ -38,7 +38,7 @@ TEST(Submission, OfTwoThatClaimToLeadTheHigherTermIsBelieved) {
   EXPECT_EQ(step.member, 1u);
 }
 
-TEST(Submission, WithoutALeaderItLooksForOneElectionAndThenRefuses) {
+TEST(Submission, RejectsAfterLeaderWaitWithoutLeader) {
   Submission submission(kThree);
   base::SteadyMs now_ms = kStart;
   Step step = submission.start({}, now_ms);
@@ -58,10 +58,10 @@ TEST(Submission, WithoutALeaderItLooksForOneElectionAndThenRefuses) {
   EXPECT_EQ(step.refusal, "no_leader");
   EXPECT_EQ(now_ms, kStart + 700);
   EXPECT_GE(probes, 5);
-  EXPECT_LE(probes, 10) << "pauses grow";
+  EXPECT_LE(probes, 10) << "pauses must back off";
 }
 
-TEST(Submission, FollowsAHintOnceAndNotInACircle) {
+TEST(Submission, DoesNotFollowLeaderHintsInLoop) {
   Submission submission(kThree);
   ASSERT_EQ(submission.start(0, kStart).kind, Kind::kSubmit);
   const Step hinted = submission.submitted(Answer::kNotLeader, 1, kStart);
@@ -71,13 +71,13 @@ TEST(Submission, FollowsAHintOnceAndNotInACircle) {
   EXPECT_EQ(submission.paused(kStart + 20).kind, Kind::kProbe);
 }
 
-TEST(Submission, AHintThatNamesNoMemberIsNoHint) {
+TEST(Submission, IgnoresHintForUnknownMember) {
   Submission submission(kThree);
   submission.start(0, kStart);
   EXPECT_EQ(submission.submitted(Answer::kNotLeader, 3, kStart).kind, Kind::kPause);
 }
 
-TEST(Submission, AFullQueueAndAnExpiredOrderAreFinal) {
+TEST(Submission, QueueFullAndExpiredAreFinal) {
   for (const auto& [answer, refusal] :
        {std::pair{Answer::kQueueFull, "queue_full"}, std::pair{Answer::kExpired, "expired"}}) {
     Submission submission(kThree);
@@ -88,7 +88,7 @@ TEST(Submission, AFullQueueAndAnExpiredOrderAreFinal) {
   }
 }
 
-TEST(Submission, AFullDiskIsFinalAloneAndAReasonToLookElsewhereInACluster) {
+TEST(Submission, DiskFullIsFinalOnlyForSingleNode) {
   Submission alone(kAlone);
   alone.start(0, kStart);
   const Step step = alone.submitted(Answer::kDiskFull, {}, kStart);
@@ -99,7 +99,7 @@ TEST(Submission, AFullDiskIsFinalAloneAndAReasonToLookElsewhereInACluster) {
   EXPECT_EQ(cluster.submitted(Answer::kDiskFull, {}, kStart).kind, Kind::kPause);
 }
 
-TEST(Submission, AnUnansweredSubmitIsAskedForUntilTheDeadlineAndThenUnknown) {
+TEST(Submission, SubmitWithoutReplyIsPolledUntilDeadlineThenUnknown) {
   Submission submission(kThree);
   base::SteadyMs now_ms = kStart;
   submission.start(0, now_ms);
@@ -117,7 +117,7 @@ TEST(Submission, AnUnansweredSubmitIsAskedForUntilTheDeadlineAndThenUnknown) {
   EXPECT_EQ(now_ms, kThree.deadline_ms);
 }
 
-TEST(Submission, AnUnansweredSubmitThatTheMachineHasIsKnown) {
+TEST(Submission, SubmitWithoutReplyIsKnownOnceFound) {
   Submission submission(kThree);
   submission.start(0, kStart);
   ASSERT_EQ(submission.submitted(std::nullopt, {}, kStart).kind, Kind::kAsk);
@@ -126,19 +126,19 @@ TEST(Submission, AnUnansweredSubmitThatTheMachineHasIsKnown) {
   EXPECT_EQ(submission.asked(true, {}, kStart + 25).kind, Kind::kKnown);
 }
 
-TEST(Submission, ALaterLeaderThatDoesNotKnowTheOrderIsGivenItAgain) {
+TEST(Submission, ResendsToLaterLeaderThatLacksOrder) {
   Submission submission(kThree);
   submission.start(0, kStart);
   ASSERT_EQ(submission.submitted(std::nullopt, {}, kStart).kind, Kind::kAsk);
   const Step again = submission.asked(false, 2, kStart + 400);
   ASSERT_EQ(again.kind, Kind::kSubmit);
   EXPECT_EQ(again.member, 2u);
-  // The first may still arrive: a full queue now proves nothing.
+  // The first Submit may still arrive, so a full queue proves nothing.
   EXPECT_EQ(submission.submitted(Answer::kQueueFull, {}, kStart + 401).kind, Kind::kPause);
   EXPECT_EQ(submission.paused(kStart + 420).kind, Kind::kAsk);
 }
 
-TEST(Submission, GivingUpWhileASubmitIsInFlightIsUnknownAndBeforeItRefused) {
+TEST(Submission, StopIsUnknownOnlyWhileSubmitIsInFlight) {
   Submission submission(kThree);
   submission.start({}, kStart);
   EXPECT_EQ(submission.stopped().kind, Kind::kRefused);
@@ -146,10 +146,10 @@ TEST(Submission, GivingUpWhileASubmitIsInFlightIsUnknownAndBeforeItRefused) {
   EXPECT_EQ(submission.stopped().kind, Kind::kUnknown);
 }
 
-// Against an executor that does anything at any time: a refusal is never said after a Submit that
-// nobody answered, another one is started only when a later leader does not know the order, and
-// there is always an end by the deadline. An order that has expired is refused whenever it arrives.
-TEST(Submission, NeverRefusesWhatMayHaveHappened) {
+// Runs against an executor that behaves randomly. After a Submit without a reply, the result must
+// not be a rejection (except `expired`, which holds for every attempt), and the Submit may be
+// resent only to a later leader that lacks the order. Every submission must terminate.
+TEST(Submission, NeverRejectsOrderThatMayBeInLog) {
   constexpr Answer kAnswers[] = {Answer::kAccepted,  Answer::kKnown,     Answer::kNotLeader,
                                  Answer::kNotLeader, Answer::kNotLeader, Answer::kQueueFull,
                                  Answer::kExpired,   Answer::kDiskFull};

@@ -5,8 +5,8 @@
 #include "orders/rows.h"
 #include "orders/store.h"
 
-// Keys, and the orders that are made under them. A record stays as long as its order's row; where
-// that order bought nothing, a new one takes the record over.
+// Store methods that look up idempotency keys and create orders. A key's record lives as long as
+// its order. If that order ended without a purchase, a new order can take the record over.
 namespace bookstore::orders {
 namespace {
 
@@ -15,22 +15,22 @@ using postgres::Param;
 using postgres::Row;
 using postgres::Statement;
 
-// A key of 16 characters or more is one shopper's, whatever e-mail address the form names. Records
-// from before that rule have a scope of their shopper, under which short keys go on protecting.
+// A key of 16 or more characters matches regardless of the e-mail address. Shorter keys match only
+// legacy records, which are scoped to a shopper.
 constexpr Statement kFindKeys{
-    "SELECT asked.number, found.* FROM unnest($1::bytea[], $2::bytea[], $3::bytea[], $4::int[]) "
-    "WITH ORDINALITY AS asked(hash, scope, fingerprint, unguessable, number) CROSS JOIN LATERAL "
-    "(SELECT k.order_id, k.refusals, o.fingerprint = asked.fingerprint AS same_form, o.state, "
+    "SELECT wanted.number, found.* FROM unnest($1::bytea[], $2::bytea[], $3::bytea[], $4::int[]) "
+    "WITH ORDINALITY AS wanted(hash, scope, fingerprint, unguessable, number) CROSS JOIN LATERAL "
+    "(SELECT k.order_id, k.refusals, o.fingerprint = wanted.fingerprint AS same_request, o.state, "
     "o.reason, o.was_in_review, o.attempt, o.answer_status, o.answer_body, "
-    "o.created_at < now() - interval '24 hours' AS answer_is_old, " LEASE_LEFT_MS
+    "o.created_at < now() - interval '24 hours' AS response_is_old, " LEASE_LEFT_MS
     ", "
     "(extract(epoch FROM now() - o.updated_at) * 1000)::bigint AS "
     "ended_ago_ms, " ORDER_CUSTOMER
     " FROM orders.idempotency_key k JOIN orders.orders o USING (order_id) "
-    "WHERE k.key_hash = asked.hash AND (asked.unguessable = 1 OR k.key_scope = asked.scope) "
-    "ORDER BY k.key_scope = asked.scope DESC, k.order_id DESC LIMIT 1) AS found"};
+    "WHERE k.key_hash = wanted.hash AND (wanted.unguessable = 1 OR k.key_scope = wanted.scope) "
+    "ORDER BY k.key_scope = wanted.scope DESC, k.order_id DESC LIMIT 1) AS found"};
 
-// Claims that come at the same moment are one statement each for orders, lines and keys.
+// Concurrent claims are batched into one statement each for orders, lines and keys.
 constexpr Statement kInsertOrders{
     "INSERT INTO orders.orders (order_id, state, revision, attempt, lease_until, key_scope, "
     "key_hash, fingerprint, customer_name, customer_email, customer_key, billing_address, "
@@ -54,17 +54,18 @@ constexpr Statement kInsertKeys{
     "INSERT INTO orders.idempotency_key (key_scope, key_hash, order_id) "
     "SELECT * FROM unnest($1::bytea[], $2::bytea[], $3::text[])"};
 
-// The shopper has come back with another form while nobody worked on the first.
+// Rejects a `received` order with an expired lease, because the shopper sent a different request
+// under its key.
 constexpr Statement kSupersede{
-    "WITH moved AS (UPDATE orders.orders SET state = 'rejected', reason = 'superseded', "
+    "WITH updated AS (UPDATE orders.orders SET state = 'rejected', reason = 'superseded', "
     " revision = revision + 1, updated_at = now() "
     " WHERE order_id = $1 AND state = 'received' AND attempt = $2 AND " LEASE_IS_OVER("lease_until")
     " RETURNING order_id, attempt, clock), "
     "pending AS (INSERT INTO orders.cleanup_pending (order_id, checked_attempt, instances, clock) "
-    " SELECT order_id, attempt, '{}', clock FROM moved ON CONFLICT DO NOTHING) "
-    "SELECT pg_notify('order_moved', order_id) FROM moved"};
+    " SELECT order_id, attempt, '{}', clock FROM updated ON CONFLICT DO NOTHING) "
+    "SELECT pg_notify('order_moved', order_id) FROM updated"};
 
-// Of two that hand over the same key one finds it gone.
+// Points the key at a new order. If two requests race, the second matches no row.
 constexpr Statement kHandOver{
     "UPDATE orders.idempotency_key SET order_id = $3, refusals = $4 "
     "WHERE key_hash = $1 AND order_id = $2"};
@@ -136,7 +137,7 @@ std::vector<std::optional<KeyRecord>> Store::read_keys(const postgres::Result& r
   std::vector<std::optional<KeyRecord>> records(asked);
   for (const Row& row : rows) {
     KeyRecord& record = records.at(static_cast<size_t>(row.int64("number")) - 1).emplace();
-    record.found = {row.boolean("same_form"),
+    record.found = {row.boolean("same_request"),
                     state_of(row),
                     row.maybe_text("reason").value_or(""),
                     row.boolean("was_in_review"),
@@ -147,7 +148,7 @@ std::vector<std::optional<KeyRecord>> Store::read_keys(const postgres::Result& r
     record.order_id = {row.text("order_id")};
     record.attempt = static_cast<int32_t>(row.int64("attempt"));
     record.answer = answer_of(row);
-    record.answer_is_old = row.boolean("answer_is_old");
+    record.answer_is_old = row.boolean("response_is_old");
     record.customer = customer_of(row);
   }
   return records;
@@ -164,7 +165,7 @@ absl::StatusOr<std::optional<KeyRecord>> Store::find_key(const AskedKey& asked,
 }
 
 absl::StatusOr<Held> Store::claim(const Claim& claim, base::Deadline deadline) {
-  BOOKSTORE_CHECK(!claim.lines.empty(), "an order without lines");
+  BOOKSTORE_CHECK(!claim.lines.empty(), "cannot claim an order without lines");
   if (claim.replaces.has_value()) return claim_used_key(claim, deadline);
   BOOKSTORE_ASSIGN_OR_RETURN(const base::WallMs database_ms, claims_.call(claim, deadline));
   return held_of(claim, database_ms);
@@ -174,7 +175,8 @@ absl::StatusOr<std::vector<base::WallMs>> Store::claim_new_keys(Claims claims,
                                                                 base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto lease, pool_.acquire(deadline));
   postgres::Batch batch(*lease);
-  // Nobody hears of the orders before their outcomes are durable, and then this is, too.
+  // Asynchronous commit is safe: no client sees these orders until their outcomes are durable,
+  // which makes this commit durable too.
   batch.add(postgres::kRelaxed, {});
   const size_t inserted = batch.add(kInsertOrders, order_params(claims));
   batch.add(kInsertLines, line_params(claims));
@@ -190,13 +192,13 @@ absl::StatusOr<Held> Store::claim_used_key(const Claim& claim, base::Deadline de
   const Claim* const only = &claim;
   const Claims claims(&only, 1);
   base::WallMs database_ms = 0;
-  BOOKSTORE_CRASH_BEFORE(kHandOver);
+  BOOKSTORE_CRASH_BEFORE(kKeyTransfer);
   const absl::Status done = postgres::in_transaction(
       pool_, deadline, [&](postgres::Transaction& transaction) -> absl::Status {
         if (old.received) {
           BOOKSTORE_ASSIGN_OR_RETURN(
               const auto moved, transaction.query(kSupersede, {old.order_id.value, old.attempt}));
-          if (moved.empty()) return absl::AlreadyExistsError("somebody works on the old order");
+          if (moved.empty()) return absl::AlreadyExistsError("the previous order is still being processed");
         }
         BOOKSTORE_ASSIGN_OR_RETURN(const auto inserted,
                                    transaction.query(kInsertOrders, order_params(claims)));
@@ -206,11 +208,11 @@ absl::StatusOr<Held> Store::claim_used_key(const Claim& claim, base::Deadline de
             const auto handed,
             transaction.query(kHandOver, {Bytes{claim.key.hash}, old.order_id.value,
                                           claim.order_id.value, old.refusals}));
-        if (handed.affected() != 1) return absl::AlreadyExistsError("another order has the key");
+        if (handed.affected() != 1) return absl::AlreadyExistsError("another order took the idempotency key");
         return absl::OkStatus();
       });
   if (!done.ok()) return done;
-  BOOKSTORE_CRASH_AFTER(kHandOver);
+  BOOKSTORE_CRASH_AFTER(kKeyTransfer);
   return held_of(claim, database_ms);
 }
 

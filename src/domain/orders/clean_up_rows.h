@@ -11,40 +11,41 @@
 #include "orders/history_rows.h"
 #include "postgres/pool.h"
 
-// The rows of orders.cleanup_pending: what is left to clean up at the checkers, and who does it.
-// All block in the database. A write whose outcome is unknown may be repeated.
+// Access to orders.cleanup_pending, the queue of orders whose state must still be removed from the
+// checkers. Used by checkout's CleanupWorker. All functions block on the database. A write with an
+// unknown result is safe to repeat.
 namespace bookstore::orders {
 
-// An order that is ours to clean up until its lease is over.
+// An order leased to the caller for cleanup.
 struct CleanUpClaim {
   base::OrderId order_id;
   int32_t checked_attempt = 0;
-  int32_t tries = 0;  // of this claim: a later one has a higher number
+  int32_t tries = 0;  // Incremented by each claim; acts as a fencing token.
   std::vector<std::string> instances;
   std::string clock;
-  std::string final_clock;  // empty: not every checker has sealed it
+  std::string final_clock;  // Empty until every checker has sealed the order.
 };
 
-// At most `limit`, those that wait longest first.
+// Leases up to `limit` due orders for `lease_ms`, longest waiting first.
 absl::StatusOr<std::vector<CleanUpClaim>> claim_clean_up(postgres::Pool& pool, size_t limit,
                                                          base::DurationMs lease_ms,
                                                          base::Deadline deadline);
 
-// What came of a claim.
+// The progress to store for one claim.
 struct CleanUpStep {
   base::OrderId order_id;
   int32_t tries = 0;
-  std::string final_clock;           // empty: none yet, or a conflict undid it
-  base::DurationMs again_in_ms = 0;  // 0: the claim goes on (it has just become final)
+  std::string final_clock;  // Empty: not final yet, or invalidated by a conflict.
+  base::DurationMs again_in_ms = 0;  // Delay until the next claim. 0: keep the current lease.
 };
-// Writes the final clocks and leases of claims that are still ours, and the events, in one durable
-// transaction. The ids of those that were.
+// Stores the final clocks and leases of the claims that the caller still holds, together with
+// `histories`, in one durable transaction. Returns the order ids of those claims.
 absl::StatusOr<std::vector<std::string>> write_clean_up(postgres::Pool& pool,
                                                         std::span<const CleanUpStep> steps,
                                                         std::vector<HistoryRow> histories,
                                                         base::Deadline deadline);
 
-// Every checker has forgotten them.
+// Removes orders from the queue after every checker has cleared them.
 absl::Status finish_clean_up(postgres::Pool& pool, const std::vector<std::string>& order_ids,
                              base::Deadline deadline);
 

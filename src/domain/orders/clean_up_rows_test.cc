@@ -1,4 +1,4 @@
-// Who cleans up after which order, and what is durable when.
+// Tests of the cleanup queue: when an order becomes due, and how claims are leased and fenced.
 #include "orders/clean_up_rows.h"
 
 #include "tests/fakes/orders/store_fixture.h"
@@ -24,7 +24,7 @@ class CleanUpRows : public OrdersStore {
   }
 };
 
-TEST_F(CleanUpRows, IsDueFromTheOutcomeOn) {
+TEST_F(CleanUpRows, OrderIsDueOnceOutcomeIsWritten) {
   const Held held = claim(new_claim());
   EXPECT_TRUE(claim_all().empty()) << "nothing is durable yet";
   Outcome done = outcome(held, State::kSubmitting);
@@ -38,26 +38,26 @@ TEST_F(CleanUpRows, IsDueFromTheOutcomeOn) {
   EXPECT_EQ(claims[0].instances, done.instances);
   EXPECT_EQ(claims[0].clock, done.clock);
   EXPECT_TRUE(claims[0].final_clock.empty());
-  EXPECT_TRUE(claim_all().empty()) << "it is being worked on";
+  EXPECT_TRUE(claim_all().empty()) << "the order is already leased";
 }
 
-TEST_F(CleanUpRows, ARejectedOrderIsCleanedUpAfterToo) {
+TEST_F(CleanUpRows, RejectedOrderIsDue) {
   const Held held = claim(new_claim());
   ASSERT_TRUE(write(outcome(held, State::kRejected, std::string(kReasonUnavailable))));
   EXPECT_EQ(claim_all().size(), 1u);
 }
 
-TEST_F(CleanUpRows, SoIsOneThatNobodyFinished) {
+TEST_F(CleanUpRows, AbandonedOrderIsDue) {
   claim(new_claim());
   lapse_leases("11 minutes");
   ASSERT_EQ(*store_->reject_abandoned(10, deadline()), 1);
   const auto claims = claim_all();
   ASSERT_EQ(claims.size(), 1u);
   EXPECT_EQ(claims[0].checked_attempt, 1);
-  EXPECT_TRUE(claims[0].instances.empty()) << "all there are";
+  EXPECT_TRUE(claims[0].instances.empty()) << "an empty list means all instances";
 }
 
-TEST_F(CleanUpRows, WhoComesAfterALapsedLeaseContinuesWithTheFinalClock) {
+TEST_F(CleanUpRows, NextClaimAfterLeaseExpiryGetsFinalClock) {
   submitting();
   const auto first = claim_all(/*lease_ms=*/0);
   ASSERT_EQ(first.size(), 1u);
@@ -66,11 +66,11 @@ TEST_F(CleanUpRows, WhoComesAfterALapsedLeaseContinuesWithTheFinalClock) {
   ASSERT_EQ(second.size(), 1u);
   EXPECT_EQ(second[0].tries, 2);
   EXPECT_EQ(second[0].final_clock, "final");
-  EXPECT_TRUE(step({first[0].order_id, 1, "", 0}).empty()) << "the first one has lost it";
-  EXPECT_EQ(step({first[0].order_id, 2, "", 1}).size(), 1u) << "a conflict undoes the clock";
+  EXPECT_TRUE(step({first[0].order_id, 1, "", 0}).empty()) << "the first claim is fenced";
+  EXPECT_EQ(step({first[0].order_id, 2, "", 1}).size(), 1u) << "a conflict resets the clock";
 }
 
-TEST_F(CleanUpRows, WhatIsFinishedNeverComesAgain) {
+TEST_F(CleanUpRows, FinishedOrderIsNotClaimedAgain) {
   const Held held = submitting();
   ASSERT_EQ(claim_all(0).size(), 1u);
   ASSERT_TRUE(finish_clean_up(database().pool(), {held.order_id.value}, deadline()).ok());

@@ -8,7 +8,7 @@
 #include "orders/order.h"
 #include "postgres/pool.h"
 
-// Orders as their customer sees them.
+// Read-only queries behind a customer's order history. They block on the database.
 namespace bookstore::orders {
 
 struct CustomerOrder {
@@ -19,21 +19,22 @@ struct CustomerOrder {
   base::WallMs updated_at_ms = 0;
   base::Money total;
   std::vector<Line> lines;
-  ShippingAddress goes_to;  // of a gift the recipient's, else the customer's own
+  ShippingAddress goes_to;  // The shipping address, or else the billing address.
 };
 
 struct CustomerQuery {
   std::string customer_id;
-  std::string after;  // the last id of the page before; empty: the first page
+  std::string after;  // Last id of the previous page. Empty for the first page.
   size_t limit = 20;
 };
 
-// The newest first. Only orders that their shopper was told of: a form that was refused is none.
+// Lists a customer's orders, newest first. Includes only orders whose checkout returned 202.
 absl::StatusOr<std::vector<CustomerOrder>> list_customer_orders(postgres::Pool& pool,
                                                                 const CustomerQuery& query,
                                                                 base::Deadline deadline);
 
-// Whose order it is; empty for one from before there were customers. NotFound.
+// Returns the order's customer id, or "" if the order predates customer ids. Returns NotFound for
+// an unknown order.
 absl::StatusOr<std::string> read_customer_id(postgres::Pool& pool, const base::OrderId& order_id,
                                              base::Deadline deadline);
 

@@ -35,7 +35,7 @@ class CustomerOrders : public OrdersStore {
   }
 };
 
-TEST_F(CustomerOrders, ACustomerSeesTheOwnOnesInPagesTheNewestFirst) {
+TEST_F(CustomerOrders, ListsOwnOrdersInPagesNewestFirst) {
   std::vector<std::string> own;
   for (int at = 0; at < 5; ++at) {
     own.push_back(order(kAda, at % 2 == 0 ? State::kInReview : State::kSubmitting).value);
@@ -48,13 +48,13 @@ TEST_F(CustomerOrders, ACustomerSeesTheOwnOnesInPagesTheNewestFirst) {
   EXPECT_TRUE(page({kAda, own.back(), 2}).empty());
 }
 
-TEST_F(CustomerOrders, AFormThatWasRefusedIsNoOrder) {
+TEST_F(CustomerOrders, OmitsUnfinishedAndRejectedCheckouts) {
   order(kAda, State::kReceived);
   order(kAda, State::kRejected);
   EXPECT_TRUE(page({kAda, "", 100}).empty());
 }
 
-TEST_F(CustomerOrders, EachSaysWhatWasBoughtAndWhereItGoes) {
+TEST_F(CustomerOrders, IncludesLinesAndDestination) {
   order(kAda, State::kInReview);
   Claim gift = new_claim("gift");
   gift.customer_id = kAda;
@@ -76,7 +76,7 @@ TEST_F(CustomerOrders, EachSaysWhatWasBoughtAndWhereItGoes) {
   }
 }
 
-TEST_F(CustomerOrders, AnOrderKnowsItsCustomer) {
+TEST_F(CustomerOrders, ReadsCustomerIdOfOrder) {
   EXPECT_EQ(read_customer_id(database().pool(), order(kAda, State::kInReview), deadline()).value(),
             kAda);
   EXPECT_EQ(read_customer_id(database().pool(), order("", State::kInReview), deadline()).value(),

@@ -65,7 +65,7 @@ ForcedBreakers::Words ForcedBreakers::words() const {
   return words_.value_or(Words());
 }
 
-// A database that is away is told by /readyz.
+// Ignores errors, because /readyz already reports an unavailable database.
 void ForcedBreakers::read_if_possible() {
   read(base::Deadline::after(pool_.clock(), kReadMs)).IgnoreError();
 }
@@ -74,7 +74,7 @@ absl::Status ForcedBreakers::read(base::Deadline deadline) {
   const std::lock_guard lock(reading_);
   const auto rows = pool_.query(kAllForced, {}, deadline);
   constexpr std::string_view kUndefinedTable =
-      "42P01";  // not migrated yet, so nobody has said anything
+      "42P01";  // Not migrated yet, so there are no overrides.
   if (postgres::sqlstate(rows.status()) == kUndefinedTable) {
     put_in_force({});
     return absl::OkStatus();
@@ -85,7 +85,7 @@ absl::Status ForcedBreakers::read(base::Deadline deadline) {
     const auto work = std::ranges::find(resilience::kWorks, row.text("work"),
                                         [](Work one) { return resilience::to_text(one); });
     const auto mode = resilience::mode_from_text(row.text("mode"));
-    if (work == resilience::kWorks.end() || !mode) continue;  // of a later version
+    if (work == resilience::kWorks.end() || !mode) continue;  // Written by a newer version.
     words[{row.text("target"), *work}] = {*mode, row.text("said_by"), row.text("reason")};
   }
   put_in_force(std::move(words));
@@ -102,10 +102,10 @@ void ForcedBreakers::put_in_force(Words words) {
     policies_.force(target, mode);
     telemetry::log(telemetry::Level::kWarning, "breaker_set",
                    {{"peer", target.first},
-                    {"work", std::string(resilience::to_text(target.second))},
+                    {"traffic_class", std::string(resilience::to_text(target.second))},
                     {"mode", std::string(resilience::to_text(mode))}});
   }
-  // Last: who hears known() finds it in force.
+  // Publish last, so that loaded() implies that the overrides are active.
   const std::lock_guard lock(mutex_);
   words_ = std::move(words);
 }

@@ -13,30 +13,32 @@
 
 namespace bookstore::orders {
 
-// What operators have said over the failure policy, kept in the database: it holds for every
-// process of the shop, also one that starts later, until it is released (ADR 54). While the
-// database is away the last that was read stays in force. Any thread.
+// Circuit breaker overrides set by operators. They are stored in the database and polled, so they
+// apply to every process, including ones started later, until they are released (ADR 54). While the
+// database is unavailable, the overrides last read stay active. Thread-safe.
 class ForcedBreakers {
  public:
   struct Word {
     resilience::PolicyInForce::Mode mode =
-        resilience::PolicyInForce::Mode::kAutomatic;  // which releases
+        resilience::PolicyInForce::Mode::kAutomatic;  // kAutomatic releases the override.
     std::string by, reason;
   };
   using Words = std::map<resilience::PolicyInForce::Target, Word>;
   static constexpr base::DurationMs kFollowMs = 500;
 
-  // Both outlive this.
+  // `pool` and `policies` must outlive this object.
   ForcedBreakers(postgres::Pool& pool, resilience::PolicyInForce& policies)
       : pool_(pool), policies_(policies) {}
 
-  // Reads before it returns, and from then on every kFollowMs on a thread of its own. Once.
+  // Attempts one read before returning, then polls every kPollIntervalMs on a background thread.
+  // Call once.
   void follow();
-  // OK: durable, and in force in this process. Else nobody knows whether it was stored.
+  // Stores or releases an override. On OK it is durable and active in this process. After an error
+  // it may or may not have been stored.
   absl::Status say(const resilience::PolicyInForce::Target& target, const Word& word,
                    base::Deadline deadline);
 
-  // The database has answered once.
+  // Returns true once the overrides have been read successfully.
   bool known() const;
   Words words() const;
 
@@ -47,8 +49,9 @@ class ForcedBreakers {
 
   postgres::Pool& pool_;
   resilience::PolicyInForce& policies_;
-  std::mutex reading_;  // one at a time, lest an older answer undo a newer; taken before mutex_
-  mutable std::mutex mutex_;  // guards words_
+  // Serialises reads, so that an old result cannot overwrite a newer one. Acquired before mutex_.
+  std::mutex reading_;
+  mutable std::mutex mutex_;  // Guards overrides_.
   std::optional<Words> words_;
   base::PeriodicTask task_;
 };

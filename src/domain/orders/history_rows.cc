@@ -30,7 +30,7 @@ constexpr Statement kOrder{
     " AND p.final_clock IS NULL) AS cleaned_up, o.state, o.clock "
     "FROM orders.orders o WHERE o.order_id = $1"};
 
-// A history of an attempt whose checks came to nothing is another execution.
+// Excludes abandoned attempts, which have their own timelines.
 constexpr Statement kHistories{
     "SELECT e.events FROM orders.event e JOIN orders.orders o USING (order_id) "
     "WHERE e.order_id = $1 AND (e.attempt = 0 OR e.attempt >= coalesce(o.checked_attempt, "
@@ -41,15 +41,15 @@ constexpr Statement kAbandoned{
     "WHERE e.order_id = $1 AND e.attempt BETWEEN 1 AND coalesce(o.checked_attempt, o.attempt) - 1 "
     "ORDER BY e.attempt DESC LIMIT 100"};
 
-// Adds the events of one row.
+// Decodes the row's events and appends them to `events`.
 absl::Status add_events(const Row& row, std::vector<causality::Event>& events) {
   auto decoded = causality::decode_bundles(row.bytes("events"));
-  if (!decoded) return absl::DataLossError("a stored history is damaged");
+  if (!decoded) return absl::DataLossError("a history in orders.event is corrupt");
   for (causality::Event& event : *decoded) events.push_back(std::move(event));
   return absl::OkStatus();
 }
 
-// Whether the events of every host that the order's row has heard of are among these.
+// Returns true if `events` reach every entry of the order's vector clock.
 bool cover(const std::vector<causality::Event>& events, const std::string& clock) {
   std::map<std::string, uint64_t> last;
   for (const causality::Event& event : events) {
@@ -65,8 +65,8 @@ bool cover(const std::vector<causality::Event>& events, const std::string& clock
 }  // namespace
 
 void add_histories(postgres::Batch& batch, std::vector<HistoryRow> histories) {
-  // A row costs ten times its bytes, so what is written of an order at once shares one, under the
-  // first host's name.
+  // A row's overhead is about ten times its payload, so histories of the same order and attempt
+  // share one row, stored under the smallest host name.
   struct Shared {
     std::string host, events;
   };

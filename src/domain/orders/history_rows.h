@@ -10,42 +10,43 @@
 #include "causality/timeline.h"
 #include "postgres/pool.h"
 
-// The rows of orders.event: what one writer stores of one attempt of one order.
+// Access to orders.event, which stores the vector-clock event history of each order, by attempt and
+// host. Functions that take a pool block on the database.
 namespace bookstore::orders {
 
 struct HistoryRow {
   std::string order_id;
-  int32_t attempt = 0;  // 0: of its execution
+  int32_t attempt = 0;  // 0: events of the order's execution.
   std::string host;
-  std::string events;  // chunks of causality/history.h; of this host alone
+  std::string events;  // Chunks in the format of causality/history.h, from this host only.
 };
 
-// Appends them in the caller's batch: a row for each order and attempt among them. Repeats are
-// harmless: readers count an event once.
+// Adds a statement to `batch` that appends the histories, with one row per order and attempt.
+// Duplicates are harmless, because readers deduplicate events.
 void add_histories(postgres::Batch& batch, std::vector<HistoryRow> histories);
 
-// In a transaction of its own that does not wait for the disk.
+// Appends the histories in a separate transaction with asynchronous commit.
 absl::Status append_histories(postgres::Pool& pool, std::vector<HistoryRow> histories,
                               base::Deadline deadline);
 
-// What is stored of one order: the execution that its outcome came from (checked_attempt, and the
-// attempts that continued it).
+// The stored history of the attempt that produced the order's outcome (checked_attempt) and of all
+// later attempts.
 struct StoredTimeline {
-  int32_t checked_attempt = 0;  // 0: there is no outcome yet
-  bool cleaned_up = false;      // the checkers' events are here
+  int32_t checked_attempt = 0;  // 0: no outcome yet.
+  bool cleaned_up = false;  // The checkers' events have been stored.
   causality::Timeline timeline;
 };
-// NotFound: no such order. DataLoss: a row is damaged.
+// Returns NotFound for an unknown order and DataLoss if a row is corrupt.
 absl::StatusOr<StoredTimeline> read_timeline(postgres::Pool& pool, const base::OrderId& order_id,
                                              base::Deadline deadline);
 
-// Attempts before the one that the outcome came from: their checks came to nothing, so each is an
-// execution of its own.
+// An attempt before checked_attempt. It produced no outcome, so it has a separate timeline.
 struct AbandonedAttempt {
   int32_t attempt = 0;
   causality::Timeline timeline;
 };
-// By attempt; none for an order that nobody knows. DataLoss: a row is damaged.
+// Returns the attempts in ascending order, or none for an unknown order. Returns DataLoss if a row
+// is corrupt.
 absl::StatusOr<std::vector<AbandonedAttempt>> read_abandoned_attempts(postgres::Pool& pool,
                                                                       const base::OrderId& order_id,
                                                                       base::Deadline deadline);

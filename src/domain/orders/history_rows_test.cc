@@ -1,4 +1,4 @@
-// Histories as rows: appended in any number of pieces, repeated, lost, and put together again.
+// Tests that timelines are reassembled from partial, duplicated and missing history rows.
 #include "orders/history_rows.h"
 
 #include "causality/history.h"
@@ -26,7 +26,7 @@ class HistoryRows : public OrdersStore {
   }
 };
 
-TEST_F(HistoryRows, PiecesOfOneHostAreOneHistory) {
+TEST_F(HistoryRows, AppendedChunksFormOneTimeline) {
   const base::OrderId id = submitting().order_id;
   History door("orchestrator-1"), payment("payment");
   door.local("received");
@@ -40,7 +40,7 @@ TEST_F(HistoryRows, PiecesOfOneHostAreOneHistory) {
   EXPECT_EQ(stored.timeline.events[2].text, "recv Tokenise");
 }
 
-TEST_F(HistoryRows, APieceThatIsWrittenTwiceCountsOnce) {
+TEST_F(HistoryRows, DuplicateChunkIsDeduplicated) {
   const base::OrderId id = submitting().order_id;
   History door("orchestrator-1");
   door.local("received");
@@ -50,7 +50,7 @@ TEST_F(HistoryRows, APieceThatIsWrittenTwiceCountsOnce) {
   EXPECT_EQ(timeline(id).timeline.events.size(), 1u);
 }
 
-TEST_F(HistoryRows, AnAttemptWhoseChecksCameToNothingIsLeftOut) {
+TEST_F(HistoryRows, AbandonedAttemptHasSeparateTimeline) {
   const Held held = claim(new_claim());
   History first("orchestrator-1"), second("orchestrator-1");
   first.local("received");
@@ -73,28 +73,28 @@ TEST_F(HistoryRows, AnAttemptWhoseChecksCameToNothingIsLeftOut) {
   EXPECT_EQ(abandoned->front().timeline.events.at(0).text, "received");
 }
 
-TEST_F(HistoryRows, ATimelineIsCompleteWhenTheOrderHasEndedAndAllItsEventsAreHere) {
+TEST_F(HistoryRows, TimelineIsCompleteWhenOrderIsTerminalAndAllEventsAreStored) {
   const Held held = claim(new_claim());
   History door("orchestrator-1"), payment("payment");
   payment.receive("recv Tokenise", door.send("send Tokenise"));
   append({row(held.order_id, 1, door)});
-  EXPECT_FALSE(timeline(held.order_id).timeline.complete()) << "it goes on";
+  EXPECT_FALSE(timeline(held.order_id).timeline.complete()) << "the order is not terminal";
   Outcome refused = outcome(held, State::kRejected, "card_declined");
   refused.clock = payment.clock().encode();
   refused.cleans_up = false;
   ASSERT_TRUE(write(refused));
-  EXPECT_FALSE(timeline(held.order_id).timeline.complete()) << "payment has not told its events";
+  EXPECT_FALSE(timeline(held.order_id).timeline.complete()) << "payment's events are missing";
   append({row(held.order_id, 0, payment)});
   EXPECT_TRUE(timeline(held.order_id).timeline.complete());
 }
 
-TEST_F(HistoryRows, AnUnknownOrderHasNone) {
+TEST_F(HistoryRows, UnknownOrderReturnsNotFound) {
   const auto none =
       read_timeline(database().pool(), base::make_order_id(clock_, random_), deadline());
   EXPECT_EQ(none.status().code(), absl::StatusCode::kNotFound);
 }
 
-TEST_F(HistoryRows, TheWriterStoresWhatWaitsBeforeItGoes) {
+TEST_F(HistoryRows, WriterFlushesQueueOnDestruction) {
   const base::OrderId id = submitting().order_id;
   History door("orchestrator-1");
   {
@@ -107,7 +107,7 @@ TEST_F(HistoryRows, TheWriterStoresWhatWaitsBeforeItGoes) {
   EXPECT_EQ(timeline(id).timeline.events.size(), 2u);
 }
 
-TEST_F(HistoryRows, TheWriterDropsWhatHasNoRoomAndCountsIt) {
+TEST_F(HistoryRows, WriterDropsAndCountsRowsWhenQueueIsFull) {
   HistoryWriter writer({.orders_max = 100, .linger_ms = 60'000, .rows_max = 1}, database().pool());
   for (int i = 0; i < 3; ++i) writer.add({"ord", 1, "fraud", "events"});
   EXPECT_EQ(writer.counters().dropped, 2u);

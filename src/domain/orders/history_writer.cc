@@ -12,7 +12,7 @@ namespace bookstore::orders {
 namespace {
 
 postgres::OutageLog& history_outages() {
-  static auto& log = *new postgres::OutageLog("histories_not_written", "histories_written_again");
+  static auto& log = *new postgres::OutageLog("history_write_failed", "history_write_resumed");
   return log;
 }
 
@@ -40,7 +40,7 @@ void HistoryWriter::add(HistoryRow history) {
     return;
   }
   waiting_.push_back(std::move(history));
-  // The first one starts the linger, a full batch ends it.
+  // The first row starts the linger period and a full batch ends it.
   if (waiting_.size() == 1 || waiting_.size() >= config_.orders_max) changed_.notify_all();
 }
 
@@ -51,7 +51,7 @@ HistoryWriter::Counters HistoryWriter::counters() const {
   return now;
 }
 
-// At most orders_max orders, in the order in which they came.
+// Waits for and removes the next batch: the rows of at most orders_max orders, in arrival order.
 std::vector<HistoryRow> HistoryWriter::next_batch(std::unique_lock<std::mutex>& lock) {
   changed_.wait(lock, [this] { return stopping_ || !waiting_.empty(); });
   changed_.wait_for(lock, milliseconds(config_.linger_ms),

@@ -12,14 +12,14 @@
 
 namespace bookstore::orders {
 
-// Writes histories behind the work that made them, in batches. What waits is bounded: beyond
-// rows_max histories are dropped and counted (a timeline then says what is missing). While the
-// database is away, what waits is tried again. Any thread; one thread of its own.
+// Writes order histories asynchronously, in batches, on its own thread. Beyond rows_max queued
+// rows, histories are dropped and counted, and the timeline reports the missing events. Failed
+// writes are retried. Thread-safe.
 class HistoryWriter {
  public:
   struct Config {
-    size_t orders_max = 32;            // of a transaction
-    base::DurationMs linger_ms = 100;  // that much of a timeline dies with the process
+    size_t orders_max = 32;  // Per transaction.
+    base::DurationMs linger_ms = 100;  // Batching delay. A crash loses the events still queued.
     base::DurationMs timeout_ms = 5'000;
     base::DurationMs retry_ms = 500;
     size_t rows_max = 20'000;
@@ -28,13 +28,14 @@ class HistoryWriter {
     uint64_t written = 0, dropped = 0, batches = 0, failures = 0, waiting = 0;
   };
 
+  // Starts the thread. `pool` must outlive the writer.
   HistoryWriter(Config config, postgres::Pool& pool);
-  // Writes what waits, once.
+  // Flushes the queue, giving up at the first failed write.
   ~HistoryWriter();
   HistoryWriter(const HistoryWriter&) = delete;
   HistoryWriter& operator=(const HistoryWriter&) = delete;
 
-  // Never blocks.
+  // Queues a history. Does not block on the database.
   void add(HistoryRow history);
   Counters counters() const;
 
@@ -44,7 +45,7 @@ class HistoryWriter {
 
   const Config config_;
   postgres::Pool& pool_;
-  mutable std::mutex mutex_;  // guards what follows
+  mutable std::mutex mutex_;  // Guards the members below.
   std::condition_variable changed_;
   std::vector<HistoryRow> waiting_;
   Counters counters_;

@@ -17,15 +17,16 @@ KeyDecision decide_received(const FoundKey& found) {
 }
 
 KeyDecision decide_submitting_row(const FoundKey& found) {
-  // Whoever approves a review submits it; the shopper was promised an uncharged order and hears the
-  // same again.
+  // The approver of a review submits the order. The shopper already received a 202, which is
+  // replayed.
   if (found.was_in_review) return {found.same_form ? KeyVerdict::kReplay : KeyVerdict::kReused};
   if (found.same_form) return {KeyVerdict::kAskExecutor, found.lease_left_ms};
-  // Nobody knows yet whether it is sold.
+  // It is not yet known whether the first request led to a purchase.
   return {KeyVerdict::kInProgress, ask_again_ms(std::max(found.lease_left_ms, kAskAgainMs))};
 }
 
-// Nothing was bought, and a terminal order never moves again.
+// Handles an order that ended without a purchase. Its state is terminal, so the key is safe to
+// reuse.
 KeyDecision decide_refused(const FoundKey& found) {
   const bool verdict = found.state == State::kFailed || is_verdict(found.reason);
   if (!verdict) return {KeyVerdict::kTryAgain, 0, found.refusals};
@@ -67,7 +68,7 @@ KeyReport report_key(const std::optional<FoundKey>& found) {
     case State::kSubmitting:
       return found->was_in_review ? KeyReport::kOrder : KeyReport::kInProgress;
     case State::kRejected:
-      if (found->was_in_review) return KeyReport::kOrder;  // its shopper was told that it stands
+      if (found->was_in_review) return KeyReport::kOrder;  // The shopper received a 202.
       return is_verdict(found->reason) ? KeyReport::kRefused : KeyReport::kNothing;
     case State::kInReview:
     case State::kAccepted:
@@ -94,7 +95,7 @@ SubmittingVerdict decide_submitting(ExecutorSays says, base::DurationMs lease_le
     case ExecutorSays::kUnknown:
       return lease_left_ms > 0 ? SubmittingVerdict::kInProgress : SubmittingVerdict::kTakeOver;
   }
-  BOOKSTORE_CHECK(false, "says ", static_cast<int>(says));
+  BOOKSTORE_CHECK(false, "executor lookup ", static_cast<int>(says));
   return SubmittingVerdict::kOutcomeUnknown;
 }
 

@@ -7,65 +7,68 @@
 #include "base/clock.h"
 #include "orders/state.h"
 
-// What a request with an Idempotency-Key may do, given what the database knows of the key. A key
-// protects a purchase, not a refusal: under a key that sold something nothing is ever bought again,
-// under one that sold nothing the shopper may try again, with the same form or a corrected one.
+// Decides how to handle a request, given the stored state of its Idempotency-Key. A key that led to
+// a purchase never creates another order. A key that did not may be retried with the same or a
+// corrected request. These are pure functions, used by the checkout module.
 namespace bookstore::orders {
 
-// The key's record and its order, read in one statement.
+// The state of a used key and its order, read in one statement.
 struct FoundKey {
-  bool same_form = false;  // as the one that made the order, but for the security code
+  bool same_form = false;  // The request matches the order's, ignoring the security code.
   State state = State::kReceived;
   std::string reason;
   bool was_in_review = false;
-  base::DurationMs lease_left_ms = 0;  // by the database's clock; 0: lapsed
-  base::DurationMs ended_ago_ms = 0;   // since the row last moved; below 0 when the clock went back
-  // The refusal is about the security code, which is kept nowhere: the same form may have another.
+  base::DurationMs lease_left_ms = 0;  // By the database clock. 0: expired.
+  base::DurationMs ended_ago_ms = 0;  // Since the last row update. Negative if the clock went back.
+  // The rejection concerns the security code. The code is never stored, so a matching request may
+  // contain a corrected one.
   bool names_security_code = false;
-  int32_t refusals = 0;  // how many orders before this one ended in a verdict under the key
+  int32_t refusals = 0;  // Business rejections of earlier orders under this key.
 };
 
 enum class KeyVerdict {
-  kNew,           // nobody has used it
-  kTryAgain,      // its order bought nothing and never will: a new order takes the key over
-  kSupersede,     // another form, and nobody works on the old one: that order ends, as above
-  kReused,        // 422 key_reused: it has bought something else
+  kNew,  // The key is unused.
+  kTryAgain,  // The order ended without a purchase. A new order takes over the key.
+  kSupersede,  // Different request, expired lease: reject the old order, then as kTryAgain.
+  kReused,  // 422 key_reused: the key was used for a different purchase.
   kInProgress,    // 409 in_progress with Retry-After
-  kRetake,        // attempt + 1: same order id and prices, checked again from the start
-  kReplay,        // the stored answer, byte for byte
-  kAskExecutor,   // the outcome is durable, whether the executor has it is not known here
-  kTooManyTries,  // 429: ten verdicts under one key
+  kRetake,  // Validate the same order again as attempt + 1, at the same prices.
+  kReplay,  // Return the stored response, byte for byte.
+  kAskExecutor,  // The outcome is durable. Check whether the executor has the order.
+  kTooManyTries,  // 429: kRejectionsMax business rejections under this key.
 };
 struct KeyDecision {
   KeyVerdict verdict;
-  base::DurationMs retry_after_ms = 0;  // kInProgress
-  int32_t refusals = 0;                 // kTryAgain, kSupersede: of the new order's record
+  base::DurationMs retry_after_ms = 0;  // For kInProgress.
+  int32_t refusals = 0;  // For kTryAgain and kSupersede: the count to store with the key.
 };
+// `found` is empty if the key is unused.
 KeyDecision decide_key(const std::optional<FoundKey>& found);
 
-// The same for who only asks what became of a key, because the answer got lost.
+// The status of a key, for a client that lost the response and only wants to look it up.
 enum class KeyReport {
-  kNothing,     // nothing was ordered and nobody works on it: the form may be sent again
-  kInProgress,  // ask again soon
-  kRefused,     // by a verdict on the form: the stored answer says which
-  kOrder,       // there is an order; its state says what became of it
+  kNothing,  // Nothing was ordered or is in progress. The request may be sent again.
+  kInProgress,  // Retry shortly.
+  kRefused,  // Business rejection. The stored response has the details.
+  kOrder,  // An order exists. See its state.
 };
 KeyReport report_key(const std::optional<FoundKey>& found);
 
-// So long the same form hears a refusal again: a double click, an answer that was lost.
+// For this long, an identical request gets the rejection replayed. This covers double clicks and
+// lost responses.
 inline constexpr base::DurationMs kRefusalReplayedMs = 10'000;
 inline constexpr int32_t kRefusalsMax = 10;
 
-// How soon a request that is in progress may be asked about again: a live attempt is through by
-// then, one that died is taken over when its lease is.
+// Returns the Retry-After delay for an order in progress: one second, in which a live attempt
+// normally finishes, or the remaining lease if that is shorter.
 base::DurationMs ask_again_ms(base::DurationMs lease_left_ms);
 
-// The second half for kAskExecutor.
+// The result of looking the order up at the executor, after KeyAction::kQueryExecutor.
 enum class ExecutorSays { kKnown, kUnknown, kUnreachable };
 enum class SubmittingVerdict {
   kReplay,
-  kInProgress,      // its own attempt is still at it
-  kTakeOver,        // attempt + 1, submit the stored bytes again
+  kInProgress,  // The current attempt still holds the lease.
+  kTakeOver,  // Resend the stored Submit as attempt + 1.
   kOutcomeUnknown,  // 503 outcome_unknown
 };
 SubmittingVerdict decide_submitting(ExecutorSays says, base::DurationMs lease_left_ms);

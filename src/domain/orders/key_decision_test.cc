@@ -11,12 +11,12 @@ namespace {
 
 using Verdict = KeyVerdict;
 
-TEST(KeyDecision, AKeyNobodyHasUsedIsNew) {
+TEST(KeyDecision, UnusedKeyIsNew) {
   EXPECT_EQ(decide_key(std::nullopt).verdict, Verdict::kNew);
 }
 
-// Every combination of what a record can say, against the table written out by hand.
-TEST(KeyDecision, EveryFoundKeyIsAnsweredByTheTable) {
+// Compares every combination of record fields with a hand-written table.
+TEST(KeyDecision, MatchesDecisionTable) {
   struct Expected {
     Verdict same_running, same_lapsed, other_running, other_lapsed;
   };
@@ -58,7 +58,7 @@ TEST(KeyDecision, EveryFoundKeyIsAnsweredByTheTable) {
   }
 }
 
-TEST(KeyDecision, ARefusalIsRepeatedForADoubleClickAndThenTriedAgain) {
+TEST(KeyDecision, RejectionIsReplayedBrieflyThenRetried) {
   for (const State state : {State::kRejected, State::kFailed}) {
     FoundKey found{true, state, "card_declined", false, 0, 300};
     EXPECT_EQ(decide_key(found).verdict, Verdict::kReplay);
@@ -68,14 +68,14 @@ TEST(KeyDecision, ARefusalIsRepeatedForADoubleClickAndThenTriedAgain) {
     EXPECT_EQ(decide_key(found).verdict, Verdict::kTryAgain) << "the clock went back by an hour";
     found.ended_ago_ms = 300;
     found.names_security_code = true;
-    EXPECT_EQ(decide_key(found).verdict, Verdict::kTryAgain) << "the code may be another now";
+    EXPECT_EQ(decide_key(found).verdict, Verdict::kTryAgain) << "the CVC may have changed";
     found.names_security_code = false;
     found.same_form = false;
-    EXPECT_EQ(decide_key(found).verdict, Verdict::kTryAgain) << "a corrected form never waits";
+    EXPECT_EQ(decide_key(found).verdict, Verdict::kTryAgain) << "a corrected request is not replayed";
   }
 }
 
-TEST(KeyDecision, OnlyVerdictsCountAndTenAreTheLimit) {
+TEST(KeyDecision, OnlyBusinessRejectionsCountTowardLimit) {
   FoundKey found{false, State::kRejected, "card_invalid", false, 0, 60'000};
   for (int32_t refusals = 0; refusals + 1 < kRefusalsMax; ++refusals) {
     found.refusals = refusals;
@@ -92,19 +92,19 @@ TEST(KeyDecision, OnlyVerdictsCountAndTenAreTheLimit) {
       found.same_form = same;
       found.ended_ago_ms = 1;
       EXPECT_EQ(decide_key(found).verdict, Verdict::kTryAgain) << reason;
-      EXPECT_EQ(decide_key(found).refusals, kRefusalsMax - 1) << reason << " is no verdict";
+      EXPECT_EQ(decide_key(found).refusals, kRefusalsMax - 1) << reason << " must not count";
     }
   }
 }
 
-TEST(KeyDecision, InProgressSaysSoonUnlessTheLeaseEndsSooner) {
+TEST(KeyDecision, RetryAfterIsCappedByRemainingLease) {
   FoundKey found{true, State::kReceived, "", false, 3'210};
-  EXPECT_EQ(decide_key(found).retry_after_ms, 1'000) << "a live attempt is through by then";
+  EXPECT_EQ(decide_key(found).retry_after_ms, 1'000) << "a live attempt finishes by then";
   found.lease_left_ms = 321;
   EXPECT_EQ(decide_key(found).retry_after_ms, 321);
 }
 
-TEST(KeyReport, SaysNothingWasOrderedOnlyWhereThatIsCertain) {
+TEST(KeyStatus, ReportsNoPurchaseOnlyWhenCertain) {
   EXPECT_EQ(report_key(std::nullopt), KeyReport::kNothing);
   for (const State state : kStates) {
     const FoundKey found{false, state, "card_declined", false, 100, 0};
@@ -116,7 +116,7 @@ TEST(KeyReport, SaysNothingWasOrderedOnlyWhereThatIsCertain) {
   }
   EXPECT_EQ(report_key(FoundKey{false, State::kReceived, "", false, 0}), KeyReport::kNothing);
   EXPECT_EQ(report_key(FoundKey{false, State::kSubmitting, "", false, 0}), KeyReport::kInProgress)
-      << "somebody submits it again";
+      << "lease recovery will resubmit it";
   EXPECT_EQ(report_key(FoundKey{false, State::kSubmitting, "", true, 0}), KeyReport::kOrder);
   EXPECT_EQ(report_key(FoundKey{false, State::kRejected, "review_declined", true, 0}),
             KeyReport::kOrder);
@@ -124,7 +124,7 @@ TEST(KeyReport, SaysNothingWasOrderedOnlyWhereThatIsCertain) {
             KeyReport::kNothing);
 }
 
-TEST(KeyDecision, ASubmittingOrderIsWhatTheExecutorSays) {
+TEST(KeyDecision, SubmittingOrderDependsOnExecutorLookup) {
   using Says = ExecutorSays;
   using Then = SubmittingVerdict;
   struct Case {
@@ -145,7 +145,7 @@ TEST(KeyDecision, ASubmittingOrderIsWhatTheExecutorSays) {
   }
 }
 
-TEST(OrderTotal, IsTheSumOfPriceTimesQuantityOrNothing) {
+TEST(OrderTotal, SumsLinesAndDetectsOverflow) {
   const std::vector<Line> lines = {{"a", "A", 2, 1299}, {"b", "B", 1, 50}};
   EXPECT_EQ(total_of(lines, "EUR"), (base::Money{"EUR", 2648}));
   EXPECT_EQ(total_of({{"a", "A", 99, INT64_MAX / 2}}, "EUR"), std::nullopt);

@@ -2,23 +2,22 @@
 
 #include "base/clock.h"
 
-// When a lease in the schema orders is over: the one place that says it, for every statement.
+// SQL fragments that define lease expiry for every statement on the `orders` schema.
 //
-// A lease ends by the database's clock, and that clock may be set back by hours. The end then lies
-// further ahead than any lease is long, and waiting for it would hold the order as long. Such a
-// lease is over, too. Taking over what somebody still works on is harmless: every compare names the
-// attempt.
+// Leases use the database clock, which may be set back by hours. A lease that ends further in the
+// future than the maximum lease length therefore also counts as expired. Taking over an order that
+// is still being processed is safe, because every compare-and-set includes the attempt number.
 
 namespace bookstore::orders {
 
-// No lease is longer, whoever takes it; the minute in the statements.
+// Maximum length of any lease. Must match the '1 minute' below.
 inline constexpr base::DurationMs kLeaseMaxMs = 60'000;
 
-// `until` is a column. The clock was set back since it was written:
+// True if the clock was set back after the lease was written. `until` is a column name.
 #define LEASE_IS_STRANDED(until) until " > now() + interval '1 minute' "
 #define LEASE_IS_OVER(until) "(" until " <= now() OR " LEASE_IS_STRANDED(until) ") "
 
-// What is left of an order's, 0 when it is over.
+// Selects the time left on an order's lease as lease_left_ms, or 0 if it has expired.
 #define LEASE_LEFT_MS \
   "(CASE WHEN " LEASE_IS_OVER("lease_until") \
   "THEN 0 ELSE ceil(extract(epoch FROM lease_until - now()) * 1000) END)::bigint AS lease_left_ms"

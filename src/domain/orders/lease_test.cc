@@ -1,4 +1,4 @@
-// The database's clock is set back by three hours: what was written before lies in the future.
+// Tests lease expiry after the database clock is set back by three hours.
 #include "orders/lease.h"
 
 #include "orders/clean_up_rows.h"
@@ -16,7 +16,7 @@ class Lease : public OrdersStore {
   }
 };
 
-TEST_F(Lease, AShopperWhoAsksAgainIsNotHeldForHours) {
+TEST_F(Lease, RetryRetakesOrderAfterClockIsSetBack) {
   const Claim claimed = new_claim();
   const Held held = claim(claimed);
   EXPECT_GT(find(claimed)->found.lease_left_ms, 0);
@@ -24,10 +24,10 @@ TEST_F(Lease, AShopperWhoAsksAgainIsNotHeldForHours) {
   set_clock_back();
   EXPECT_EQ(find(claimed)->found.lease_left_ms, 0);
   EXPECT_TRUE(store_->retake(held.order_id, 1, 5'000, deadline())->has_value());
-  EXPECT_GT(find(claimed)->found.lease_left_ms, 0) << "a new lease runs";
+  EXPECT_GT(find(claimed)->found.lease_left_ms, 0) << "the new lease is active";
 }
 
-TEST_F(Lease, AnOrderOnItsWayIsTakenOver) {
+TEST_F(Lease, SubmittingOrderIsTakenOverAfterClockIsSetBack) {
   const Held named = submitting();
   const Held swept = submitting();
   EXPECT_TRUE(store_->take_over_lapsed(10, 5'000, 0, deadline())->empty());
@@ -39,7 +39,7 @@ TEST_F(Lease, AnOrderOnItsWayIsTakenOver) {
   EXPECT_EQ(taken->front().order_id, swept.order_id);
 }
 
-TEST_F(Lease, CleanUpGoesOn) {
+TEST_F(Lease, CleanupResumesAfterClockIsSetBack) {
   sql("TRUNCATE orders.cleanup_pending");
   submitting();
   ASSERT_EQ(claim_clean_up(database().pool(), 32, 5'000, deadline())->size(), 1u);
@@ -48,10 +48,10 @@ TEST_F(Lease, CleanUpGoesOn) {
   EXPECT_EQ(claim_clean_up(database().pool(), 32, 5'000, deadline())->size(), 1u);
 }
 
-TEST_F(Lease, AnAbandonedOrderIsGivenUpTenMinutesLaterAllTheSame) {
+TEST_F(Lease, AbandonedOrderIsRejectedTenMinutesAfterClockIsSetBack) {
   const Held held = claim(new_claim());
   set_clock_back();
-  EXPECT_EQ(*store_->reject_abandoned(10, deadline()), 0) << "somebody may be at work";
+  EXPECT_EQ(*store_->reject_abandoned(10, deadline()), 0) << "the order may still be in progress";
   lapse_leases("10 minutes");
   EXPECT_EQ(*store_->reject_abandoned(10, deadline()), 1);
   EXPECT_EQ(read(held.order_id).reason, "abandoned");

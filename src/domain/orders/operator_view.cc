@@ -40,7 +40,7 @@ constexpr Statement kNewestFirst{LISTED
 constexpr Statement kFound{
     LISTED
     "order_id < $1 AND ($3 = '' OR state = $3) AND (customer_email = lower($4) "
-    // Each word of it somewhere in the name.
+    // Every search word must occur in the name.
     "OR (orders.plain($4) <> '' AND NOT EXISTS ("
     " SELECT FROM regexp_split_to_table(orders.plain($4), ' ') AS word "
     " WHERE strpos(orders.plain(customer_name), word) = 0)) "
@@ -48,7 +48,7 @@ constexpr Statement kFound{
     "ORDER BY order_id DESC LIMIT $2"};
 constexpr Statement kAllNewestFirst{LISTED "order_id < $1 ORDER BY order_id DESC LIMIT $2"};
 
-// Each part has an index of just these orders, so the many that are done cost nothing.
+// Each branch uses a partial index, so finished orders are not scanned.
 constexpr Statement kWaiting{
     "SELECT state, shipping_class, count(*) AS orders, " MS("min(updated_at)") " AS oldest "
     "FROM orders.orders WHERE state IN ('accepted', 'needs_attention') GROUP BY state, "
@@ -57,7 +57,7 @@ constexpr Statement kWaiting{
     "FROM orders.orders WHERE state = 'in_review' "
     "UNION ALL SELECT 'any', '', count(*), NULL FROM (SELECT FROM orders.orders LIMIT 1) AS one"};
 
-// Above every id.
+// Sorts after every order id ("ord_…").
 constexpr char kLast[] = "p";
 
 ListedOrder listed_of(const Row& row) {
@@ -143,7 +143,7 @@ absl::StatusOr<WaitingOrders> count_waiting_orders(postgres::Pool& pool, base::D
     if (state == "in_review") waiting.in_review = group;
     if (state == "accepted") waiting.accepted[row.text("shipping_class")] = group;
     if (state != "needs_attention") continue;
-    WaitingOrders::Group& all = waiting.needs_attention;  // of all classes
+    WaitingOrders::Group& all = waiting.needs_attention;  // Summed over shipping classes.
     all.orders += group.orders;
     all.oldest_ms = std::min(all.oldest_ms.value_or(*group.oldest_ms), *group.oldest_ms);
   }

@@ -11,18 +11,19 @@
 #include "orders/store.h"
 #include "postgres/pool.h"
 
-// Orders as an operator sees them: everything the row knows but the HMACs, the token and the bytes.
+// Read-only order queries for the admin API. They expose the row except for its HMACs, card token
+// and stored request and response bytes. All functions block on the database.
 namespace bookstore::orders {
 
 struct OperatorView {
   Order order;
   Customer customer;
   Address billing_address;
-  std::optional<ShippingAddress> shipping_address;  // of a gift
+  std::optional<ShippingAddress> shipping_address;  // Empty: the billing address.
   int32_t attempt = 0;
   std::optional<int32_t> checked_attempt;
-  base::DurationMs lease_left_ms = 0;  // by the database's clock; 0: lapsed
-  std::string fraud_verdict;           // empty without a score
+  base::DurationMs lease_left_ms = 0;  // By the database clock. 0: expired.
+  std::string fraud_verdict;  // Empty if there is no score.
   std::optional<double> fraud_score;
   std::vector<std::string> fraud_reasons;
   std::vector<std::string> policies;
@@ -34,21 +35,22 @@ struct OperatorView {
   std::string review_note;
   std::optional<base::WallMs> accept_before_ms;
   uint64_t executor_index = 0;
-  std::optional<int> answer_status;  // what the shopper was told
-  // How many orders before it were refused under its idempotency key; empty: a later one has it.
+  std::optional<int> answer_status;  // HTTP status of the checkout's response.
+  // Earlier business rejections under the order's idempotency key. Empty if a later order has taken
+  // over the key.
   std::optional<int64_t> key_refusals;
 };
 
-// NotFound.
+// Returns NotFound for an unknown order.
 absl::StatusOr<OperatorView> read_operator_view(postgres::Pool& pool, const base::OrderId& order_id,
                                                 base::Deadline deadline);
 
 struct ListQuery {
-  std::optional<State> state;  // empty: all
-  // Of whom or which: words of the customer's name, the whole e-mail address, or an order's number
-  // or the end of it. Empty: all. Orders are read from the newest back until a page is full.
+  std::optional<State> state;  // Empty: all states.
+  // Matches words of the customer's name, a full e-mail address, or an order id or its suffix.
+  // Empty: no filter. A search scans orders from the newest until the page is full.
   std::string about;
-  std::string after;  // the last id of the page before; empty: the first page
+  std::string after;  // Last id of the previous page. Empty for the first page.
   size_t limit = 50;
 };
 
@@ -65,18 +67,18 @@ struct ListedOrder {
   std::optional<base::WallMs> review_until_ms;
 };
 
-// Whoever waits is served first: the oldest first where `state` is one that orders leave, the
-// newest first otherwise.
+// Returns one page. A non-terminal `state` without a search is listed oldest first; everything else
+// newest first.
 absl::StatusOr<std::vector<ListedOrder>> list_orders(postgres::Pool& pool, const ListQuery& query,
                                                      base::Deadline deadline);
 
-// How many orders wait, and for what.
+// Counts of orders that are waiting for execution or for an operator.
 struct WaitingOrders {
   struct Group {
     int64_t orders = 0;
-    std::optional<base::WallMs> oldest_ms;  // when the first of them came there
+    std::optional<base::WallMs> oldest_ms;  // When the longest-waiting order was last updated.
   };
-  // Accepted, their execution not begun, by shipping class; a class without one has a Group, too.
+  // Accepted orders whose execution has not started, by shipping class. Every class has an entry.
   std::map<std::string, Group> accepted;
   Group needs_attention, in_review;
   bool ever_an_order = false;

@@ -11,7 +11,7 @@ namespace {
 
 class OperatorViews : public OrdersStore {
  protected:
-  // Ids of one page.
+  // Returns the order ids of one page.
   std::vector<std::string> page(const ListQuery& query) {
     const auto listed = list_orders(database().pool(), query, deadline());
     EXPECT_TRUE(listed.ok()) << listed.status();
@@ -35,7 +35,7 @@ class OperatorViews : public OrdersStore {
   }
 };
 
-TEST_F(OperatorViews, EverythingButSecretsIsShown) {
+TEST_F(OperatorViews, ShowsAllNonSecretFields) {
   const base::OrderId id = order(State::kInReview);
   const auto view = read_operator_view(database().pool(), id, deadline());
   ASSERT_TRUE(view.ok()) << view.status();
@@ -67,11 +67,11 @@ TEST_F(OperatorViews, EverythingButSecretsIsShown) {
           .status()));
 }
 
-TEST_F(OperatorViews, WhatWaitsIsCountedByWhatItWaitsFor) {
+TEST_F(OperatorViews, CountsWaitingOrdersByState) {
   auto waiting = count_waiting_orders(database().pool(), deadline());
   ASSERT_TRUE(waiting.ok()) << waiting.status();
   EXPECT_FALSE(waiting->ever_an_order);
-  EXPECT_EQ(waiting->accepted.size(), 3u) << "a class without an order is one, too";
+  EXPECT_EQ(waiting->accepted.size(), 3u) << "empty classes are listed too";
   const base::OrderId first = order(State::kInReview);
   order(State::kInReview);
   order(State::kRejected);
@@ -85,7 +85,7 @@ TEST_F(OperatorViews, WhatWaitsIsCountedByWhatItWaitsFor) {
   EXPECT_FALSE(waiting->needs_attention.oldest_ms);
 }
 
-TEST_F(OperatorViews, AGiftShowsWhereItGoes) {
+TEST_F(OperatorViews, ShowsShippingAddress) {
   Claim gift = new_claim("a gift");
   gift.shipping_address = {"Rosa Lind", {"Rua do Mar 3", "2.º", "Faro", "", "8000-100", "PT"}};
   const auto view = read_operator_view(database().pool(), claim(gift).order_id, deadline());
@@ -93,8 +93,8 @@ TEST_F(OperatorViews, AGiftShowsWhereItGoes) {
   EXPECT_EQ(view->shipping_address, gift.shipping_address);
 }
 
-// As a customer names them on the telephone.
-TEST_F(OperatorViews, AnOrderIsFoundByNameAddressAndNumber) {
+// Uses the details that a customer would give over the phone.
+TEST_F(OperatorViews, SearchMatchesNameEmailAndOrderId) {
   const base::OrderId hers = order(State::kInReview);
   Claim other = new_claim("another");
   other.customer = {"Gräce O’Hopper", "grace@example.org"};
@@ -107,7 +107,7 @@ TEST_F(OperatorViews, AnOrderIsFoundByNameAddressAndNumber) {
     EXPECT_EQ(about(name), Ids{his.value}) << name;
   }
   EXPECT_EQ(about("Grace@Example.org"), Ids{his.value});
-  EXPECT_EQ(about("example.org"), Ids{}) << "all or nothing of an address";
+  EXPECT_EQ(about("example.org"), Ids{}) << "an e-mail address must match in full";
   EXPECT_EQ(about(his.value), Ids{his.value});
   EXPECT_EQ(about(hers.value.substr(hers.value.size() - 6)), Ids{hers.value});
   EXPECT_EQ(about("ada", State::kInReview), Ids{hers.value});
@@ -115,7 +115,7 @@ TEST_F(OperatorViews, AnOrderIsFoundByNameAddressAndNumber) {
   EXPECT_EQ(about("%"), Ids{});
 }
 
-TEST_F(OperatorViews, OrdersOfOneStateComeInPagesTheLongestWaitingFirst) {
+TEST_F(OperatorViews, PagesWaitingOrdersOldestFirstAndTerminalNewestFirst) {
   std::vector<std::string> waiting, decided;
   for (int at = 0; at < 5; ++at) {
     waiting.push_back(order(State::kInReview).value);
@@ -133,7 +133,7 @@ TEST_F(OperatorViews, OrdersOfOneStateComeInPagesTheLongestWaitingFirst) {
   }
   EXPECT_EQ(seen, waiting);
   EXPECT_EQ(page({.state = State::kRejected, .limit = 100}), decided)
-      << "what has ended: the newest first";
+      << "terminal orders are listed newest first";
   EXPECT_EQ(page({.state = State::kRejected, .after = decided[1], .limit = 2}),
             (std::vector<std::string>{decided[2], decided[3]}));
   EXPECT_TRUE(page({.state = State::kCompleted, .limit = 100}).empty());

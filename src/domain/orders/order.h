@@ -14,7 +14,7 @@
 
 namespace bookstore::orders {
 
-// A line as it was claimed: the price is the catalogue's at that moment and stays.
+// One order line. The price is the catalogue price when the order was created and never changes.
 struct Line {
   std::string book_id;
   std::string title;
@@ -39,7 +39,7 @@ struct Address {
   friend bool operator==(const Address&, const Address&) = default;
 };
 
-// Where the parcel of a gift goes, and who receives it.
+// Recipient and address of an order that does not ship to the billing address.
 struct ShippingAddress {
   std::string name;
   Address address;
@@ -50,12 +50,12 @@ enum class ShippingClass : uint8_t { kExpress, kStandard, kEconomy };
 std::string_view to_text(ShippingClass shipping_class);
 std::optional<ShippingClass> shipping_class_from_text(std::string_view text);
 
-// What a shopper may see of an order, as one row has it.
+// The fields of an order that are visible to its shopper. Read by Store and rendered by the API.
 struct Order {
   base::OrderId id;
   State state = State::kReceived;
-  std::string reason;    // empty unless rejected, failed or parked
-  int64_t revision = 1;  // the ETag
+  std::string reason;  // Empty unless rejected, failed, canceled or needing attention.
+  int64_t revision = 1;  // Used as the ETag.
   base::WallMs created_at_ms = 0;
   base::WallMs updated_at_ms = 0;
   std::vector<Line> lines;
@@ -65,25 +65,26 @@ struct Order {
   std::string card_last4;
   std::vector<std::string> degraded;
   std::string suggestions_json = "[]";
-  std::string clock;  // causality's wire form
+  std::string clock;  // Encoded causality::VectorClock.
 };
 
-// Of all lines; empty on overflow.
+// Returns the sum of all lines, or nullopt on overflow.
 std::optional<base::Money> total_of(const std::vector<Line>& lines, const std::string& currency);
 
-// Why an order was rejected: by a verdict on the shopper's form, or for one of these reasons, which
-// say nothing about it.
+// Rejection reasons that are unrelated to the request's content. Every other reason is a business
+// rejection, such as an invalid card or suspected fraud.
 inline constexpr std::string_view kReasonUnavailable = "unavailable";
 inline constexpr std::string_view kReasonNoLeader = "no_leader";
 inline constexpr std::string_view kReasonQueueFull = "queue_full";
 inline constexpr std::string_view kReasonExpired = "expired";
 inline constexpr std::string_view kReasonAbandoned = "abandoned";
-inline constexpr std::string_view kReasonSuperseded = "superseded";  // by a corrected form
+inline constexpr std::string_view kReasonSuperseded = "superseded";  // By a corrected request.
+// Returns true unless `rejection_reason` is one of the reasons above.
 bool is_verdict(std::string_view rejection_reason);
 
-// Of an order that a person looked at: the shopper's 202 stays its answer.
+// Reasons for ending an order in manual review. Its stored response remains the original 202.
 inline constexpr std::string_view kReasonReviewDeclined = "review_declined";
 inline constexpr std::string_view kReasonCanceled = "canceled_by_customer";
-inline constexpr std::string_view kReasonReviewOverdue = "review_overdue";  // nobody decided
+inline constexpr std::string_view kReasonReviewOverdue = "review_overdue";  // Not decided in time.
 
 }  // namespace bookstore::orders

@@ -14,11 +14,14 @@ using postgres::Bytes;
 using postgres::Param;
 using postgres::Statement;
 
-// The state is compared so that the small index of received orders is not used: at a busy time it
-// is full of those that are received no more. Clean-up at the checkers is due from the moment the
-// outcome is durable (clean_up_rows.h). This and kAccept send no NOTIFY: commits with one wait for
-// each other, which a crowd of refusals would not survive. The shopper hears the outcome as the
-// answer, and the projection tells of all that follows.
+// Writes a batch of outcomes and queues their cleanup in the same transaction (cleanup_rows.h).
+//
+// The `state || ''` comparison keeps the planner from using the partial index on received orders,
+// which under load is full of dead entries.
+//
+// Neither this statement nor kAccept sends NOTIFY. Commits that notify are serialised, which would
+// limit throughput during a burst of rejections. The shopper gets the outcome in the response, and
+// the projection notifies for all later transitions.
 constexpr Statement kWriteOutcomes{
     "WITH written AS (UPDATE orders.orders o SET state = t.state, reason = t.reason, "
     "revision = o.revision + 1, updated_at = now(), checked_attempt = o.attempt, "
@@ -99,7 +102,7 @@ absl::StatusOr<std::vector<bool>> Store::write_outcomes(Outcomes outcomes,
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
                              pool_.query(kWriteOutcomes, outcome_params(outcomes), deadline));
   BOOKSTORE_CRASH_AFTER(kOutcome);
-  // Two attempts at one order may come together: one of them has lost.
+  // A batch may hold two attempts at the same order, so match results by order and attempt.
   std::set<std::pair<std::string, int64_t>> written;
   for (const postgres::Row& row : rows) {
     written.emplace(row.text("order_id"), row.int64("attempt"));

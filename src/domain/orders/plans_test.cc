@@ -1,5 +1,5 @@
-// A connection keeps the plans of its statements. Those that are made while a shop is new read
-// whole tables, if nothing forbids it, and go on so when there are a hundred thousand orders.
+// Connections cache query plans. A plan made while the tables are nearly empty may use a sequential
+// scan and keep doing so at 100,000 orders. This test checks that the statements avoid that.
 #include <gtest/gtest.h>
 
 #include "orders/clean_up_rows.h"
@@ -10,7 +10,7 @@ namespace {
 
 class OrdersPlans : public OrdersStore {
  protected:
-  // All that is written of an order on its usual way.
+  // Runs every write in the life of a successful order.
   void live(const std::string& key) {
     const auto held = store_->claim(new_claim(key), deadline());
     ASSERT_TRUE(held.ok()) << held.status();
@@ -30,10 +30,10 @@ class OrdersPlans : public OrdersStore {
   postgres::Pool one_{{database().conninfo(), 1}, clock_};
 };
 
-TEST_F(OrdersPlans, AnOrderReadsAsLittleOfALongTableAsOfAShortOne) {
+TEST_F(OrdersPlans, CachedPlansDoNotScanLargeTables) {
   store_.emplace(one_);
   live("first");
-  // Thousands like it, a part of them under way.
+  // Add thousands of copies, half of them in flight.
   sql("INSERT INTO orders.orders SELECT (jsonb_populate_record(o, jsonb_build_object("
       "'order_id', 'ord_' || lpad(i::text, 26, '0'), 'lease_until', now() + interval '50 seconds', "
       "'state', CASE WHEN i % 2 = 0 THEN 'submitting' ELSE 'completed' END))).* "

@@ -13,14 +13,14 @@ using postgres::Param;
 using postgres::Row;
 using postgres::Statement;
 
-// Tells of every order of the batch, also of one whose row knew it: an orchestrator that took it
-// over may have written that without a word (kAccept). A transition that skips `accepted` counts
-// for two: revision 3 is `accepted` for every order that was not in review, as its stored answer
-// says.
+// Applies a batch of executor transitions. It notifies for every order in the batch, even if the
+// row is already up to date, because a takeover may have written it without NOTIFY (kAccept). A
+// transition that skips `accepted` adds two revisions, so that revision 3 means `accepted` for
+// every order that was not in review, as in its stored response.
 constexpr Statement kProject{
     "WITH t AS (SELECT * FROM unnest($1::text[], $2::text[], $3::text[], $4::bigint[], "
     " $6::bytea[]) AS t(order_id, state, reason, index, clock)), "
-    "moved AS (UPDATE orders.orders o SET state = t.state, reason = nullif(t.reason, ''), "
+    "updated AS (UPDATE orders.orders o SET state = t.state, reason = nullif(t.reason, ''), "
     " executor_index = t.index, clock = t.clock, updated_at = now(), revision = o.revision + "
     " CASE WHEN o.state = 'submitting' AND t.state <> 'accepted' THEN 2 ELSE 1 END, "
     " completed_transaction = CASE WHEN t.state = 'completed' "
@@ -28,11 +28,11 @@ constexpr Statement kProject{
     " FROM t WHERE o.order_id = t.order_id AND o.order_id = ANY($1::text[]) "
     " AND o.executor_index < t.index "
     " AND o.state || '>' || t.state = ANY($5::text[]) RETURNING o.order_id, o.state) "
-    "SELECT t.order_id, moved.order_id IS NOT NULL AS applied, o.state, o.executor_index, "
+    "SELECT t.order_id, updated.order_id IS NOT NULL AS applied, o.state, o.executor_index, "
     " (extract(epoch FROM o.accept_before) * 1000)::bigint AS accept_before_ms, "
-    " (SELECT pg_notify('orders_completed', '') FROM moved m WHERE m.state = 'completed' LIMIT 1), "
+    " (SELECT pg_notify('orders_completed', '') FROM updated m WHERE m.state = 'completed' LIMIT 1), "
     " pg_notify('order_moved', concat_ws(' ', t.order_id, nullif(t.reason, ''))) "
-    "FROM t LEFT JOIN moved ON moved.order_id = t.order_id LEFT JOIN orders.orders o "
+    "FROM t LEFT JOIN updated ON updated.order_id = t.order_id LEFT JOIN orders.orders o "
     "ON o.order_id = t.order_id AND o.order_id = ANY($1::text[])"};
 
 constexpr Statement kUnfinished{
@@ -40,12 +40,12 @@ constexpr Statement kUnfinished{
     "WHERE state IN ('submitting', 'accepted', 'executing', 'needs_attention') "
     "AND order_id > $1 ORDER BY order_id LIMIT $2"};
 
-// Locks the rows in the order in which every projector does.
+// Locks the rows in order id order, so that concurrent projectors cannot deadlock.
 constexpr Statement kClocks{
     "SELECT order_id, clock FROM orders.orders WHERE order_id = ANY($1::text[]) "
     "ORDER BY order_id FOR UPDATE"};
 
-// The newest transition of each order, by id: the order in which every projector locks rows.
+// Returns the newest transition of each order, keyed by order id.
 std::map<std::string, Transition> newest(std::span<const Transition> transitions) {
   std::map<std::string, Transition> by_id;
   for (const Transition& transition : transitions) {
@@ -55,7 +55,8 @@ std::map<std::string, Transition> newest(std::span<const Transition> transitions
   return by_id;
 }
 
-// What both know; the row's own when the other is empty, unreadable, or has no room.
+// Merges two encoded clocks. Returns the row's clock if either is unreadable or the merged clock
+// would be too large.
 std::string join_clocks(const std::string& row, const std::string& transition) {
   auto known = row.empty() ? causality::VectorClock() : causality::VectorClock::decode(row);
   const auto other = causality::VectorClock::decode(transition);
@@ -63,7 +64,7 @@ std::string join_clocks(const std::string& row, const std::string& transition) {
   return known->encode();
 }
 
-// The clocks that the rows will have, by order id.
+// Locks the rows and returns their new clocks, by order id.
 absl::StatusOr<std::map<std::string, std::string>> joined_clocks(
     postgres::Transaction& transaction, const std::map<std::string, Transition>& by_id) {
   std::vector<std::string> ids;
@@ -77,7 +78,8 @@ absl::StatusOr<std::map<std::string, std::string>> joined_clocks(
   return clocks;
 }
 
-// What the row says after a terminal transition is final; it was read before.
+// Returns true if the row is terminal after a terminal transition. `row` holds the values from
+// before the update.
 bool settles(Projection verdict, const Row& row) {
   switch (verdict) {
     case Projection::kApply:
@@ -123,14 +125,15 @@ absl::StatusOr<ProjectionReport> Store::project(std::span<const Transition> tran
         last.add(kProject, projection_params(by_id, std::move(clocks)));
         BOOKSTORE_ASSIGN_OR_RETURN(auto results, transaction.commit(std::move(last)));
         rows = std::move(results.front());
-        // The rows are answered as they were before. One that could have moved and did not was
-        // moved by somebody else in between: look again. What was applied then is known already.
+        // The result has the rows' values from before the update. If a transition was legal but not
+        // applied, the row changed concurrently and the projection must be retried. That is safe
+        // because it is idempotent.
         for (const Row& row : rows) {
           if (row.is_null("state") || row.boolean("applied")) continue;
           const Transition& transition = by_id.at(row.text("order_id"));
           if (judge_projection({state_of(row), static_cast<uint64_t>(row.int64("executor_index"))},
                                {transition.state, transition.index}) == Projection::kApply) {
-            return absl::AbortedError("a projected row moved meanwhile");
+            return absl::AbortedError("an order changed during projection; retry");
           }
         }
         return absl::OkStatus();

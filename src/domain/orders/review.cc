@@ -23,7 +23,7 @@ constexpr Statement kOverdueReviews{
     "FROM orders.orders WHERE state = 'in_review' AND review_until <= now() "
     "ORDER BY review_until LIMIT $1"};
 
-// The one compare of approve, decline and sweep.
+// The compare-and-set shared by approval, decline, cancellation and the overdue sweep.
 constexpr Statement kDecideReview{
     "WITH decided AS (UPDATE orders.orders SET state = $3, reason = $4, revision = revision + 1, "
     "updated_at = now(), reviewed_at = now(), reviewed_by = $5, review_note = $6, clock = $7, "
@@ -41,7 +41,7 @@ Reviewed read_reviewed(const Row& row) {
   order.revision = row.int64("revision");
   order.total = {row.text("currency"), row.int64("total_minor")};
   const auto shipping_class = shipping_class_from_text(row.raw("shipping_class"));
-  BOOKSTORE_CHECK(shipping_class.has_value(), "a row has an unknown shipping class");
+  BOOKSTORE_CHECK(shipping_class.has_value(), "unknown shipping class in orders.orders");
   order.shipping_class = *shipping_class;
   order.card_token = row.text("card_token");
   order.clock = row.bytes("clock");
@@ -76,7 +76,7 @@ absl::StatusOr<std::optional<int32_t>> Store::decide_review(const ReviewDecision
   BOOKSTORE_CHECK(legal_move(State::kInReview, decision.to), "review to ",
                   base::absl_view(to_text(decision.to)));
   const bool approved = decision.to == State::kSubmitting;
-  // Who declines an order in review gives a verdict on it.
+  // An approval has no reason. Any other decision must give a business rejection reason.
   BOOKSTORE_CHECK(approved == decision.reason.empty() && (approved || is_verdict(decision.reason)),
                   "reason ", decision.reason);
   BOOKSTORE_CRASH_BEFORE(kReview);

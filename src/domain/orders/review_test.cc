@@ -1,4 +1,4 @@
-// A review at the store: whoever compares (in_review, revision) first decides, and nobody after.
+// Tests review decisions in the store. The first compare-and-set on (in_review, revision) wins.
 #include <atomic>
 #include <thread>
 #include <vector>
@@ -55,7 +55,7 @@ class Review : public OrdersStore {
   }
 };
 
-TEST_F(Review, AnOrderIsReadWithAllThatItsSubmitIsMadeOf) {
+TEST_F(Review, ReadReturnsAllFieldsNeededForSubmit) {
   const base::OrderId id = in_review();
   const Reviewed order = look(id);
   EXPECT_EQ(order.state, State::kInReview);
@@ -68,19 +68,19 @@ TEST_F(Review, AnOrderIsReadWithAllThatItsSubmitIsMadeOf) {
             absl::StatusCode::kNotFound);
 }
 
-TEST_F(Review, AnApprovedOrderIsSubmittingUnderANewAttemptAndANewLease) {
+TEST_F(Review, ApprovalStartsNewAttemptAndLease) {
   const base::OrderId id = in_review();
-  lapse_leases();  // of the checkout, days ago
+  lapse_leases();  // The checkout's lease expired long ago.
   const Reviewed order = look(id);
   EXPECT_EQ(decide(approval(order)), 2);
   EXPECT_EQ(read(id).state, State::kSubmitting);
   EXPECT_EQ(read(id).revision, 3);
   EXPECT_TRUE(store_->take_over_lapsed(100, 5'000, 120'000, deadline())->empty())
-      << "whoever approved submits first";
+      << "the approver holds the lease";
   EXPECT_TRUE(*store_->accept(id, 2, 7, std::string("\x01\x00", 2), deadline()));
 }
 
-TEST_F(Review, ADeclinedOrderKeepsItsKeyAndItsFirstAnswer) {
+TEST_F(Review, DeclinedOrderKeepsKeyAndOriginalResponse) {
   const Claim claimed = new_claim();
   const Held held = claim(claimed);
   Outcome waiting = outcome(held, State::kInReview);
@@ -97,7 +97,7 @@ TEST_F(Review, ADeclinedOrderKeepsItsKeyAndItsFirstAnswer) {
   EXPECT_EQ(record->answer.body, "the shopper's 202");
 }
 
-TEST_F(Review, OfManyDecisionsAtOnceOneCounts) {
+TEST_F(Review, OneOfConcurrentDecisionsWins) {
   const base::OrderId id = in_review();
   const Reviewed order = look(id);
   std::atomic<int> won{0};
@@ -112,7 +112,7 @@ TEST_F(Review, OfManyDecisionsAtOnceOneCounts) {
   EXPECT_EQ(read(id).revision, 3);
 }
 
-TEST_F(Review, ADecisionAboutAnotherRevisionOrADecidedOrderIsLost) {
+TEST_F(Review, DecisionFailsOnStaleRevisionOrDecidedOrder) {
   const base::OrderId id = in_review();
   const Reviewed order = look(id);
   ReviewDecision stale = approval(order);
@@ -124,7 +124,7 @@ TEST_F(Review, ADecisionAboutAnotherRevisionOrADecidedOrderIsLost) {
   EXPECT_EQ(read(id).state, State::kRejected);
 }
 
-TEST_F(Review, OnlyWhatNobodyDecidedForSevenDaysIsOverdue) {
+TEST_F(Review, ReviewIsOverdueAfterSevenDays) {
   const base::OrderId old = in_review();
   days_pass(4);
   const base::OrderId young = in_review();
@@ -137,8 +137,8 @@ TEST_F(Review, OnlyWhatNobodyDecidedForSevenDaysIsOverdue) {
   EXPECT_EQ(read(young).state, State::kInReview);
 }
 
-// The accept_before of the approval has passed while no executor could be reached.
-TEST_F(Review, TheTakeOverOfAnApprovedOrderWritesANewAcceptBefore) {
+// The approval's accept_before passed while the executor was unreachable.
+TEST_F(Review, TakeoverOfApprovedOrderRenewsAcceptBefore) {
   const base::OrderId approved = in_review();
   ReviewDecision decision = approval(look(approved));
   decision.accept_before_ms -= 1'000'000;
@@ -156,16 +156,16 @@ TEST_F(Review, TheTakeOverOfAnApprovedOrderWritesANewAcceptBefore) {
         {"SELECT (extract(epoch FROM accept_before) * 1000)::bigint AS ms FROM orders.orders "
          "WHERE order_id = $1"},
         {order.order_id.value}, deadline());
-    EXPECT_EQ(order.accept_before_ms, (*row)[0].int64("ms")) << "in the row before it is sent";
+    EXPECT_EQ(order.accept_before_ms, (*row)[0].int64("ms")) << "must be stored before sending";
     if (is_plain) {
-      EXPECT_EQ(order.accept_before_ms, plain.database_ms + 120'000) << "as it was submitted";
+      EXPECT_EQ(order.accept_before_ms, plain.database_ms + 120'000) << "must be unchanged";
     } else {
       EXPECT_EQ(order.accept_before_ms, later_ms);
     }
   }
 }
 
-TEST_F(Review, AnApprovedOrderIsNeverRejectedForWantOfALeaderOrOfTime) {
+TEST_F(Review, RejectSubmittingIgnoresApprovedOrder) {
   const base::OrderId id = in_review();
   ASSERT_TRUE(decide(approval(look(id))));
   for (const std::string_view reason : {kReasonNoLeader, kReasonQueueFull, kReasonExpired}) {

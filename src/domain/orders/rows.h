@@ -9,13 +9,13 @@
 #include "postgres/param.h"
 #include "postgres/result.h"
 
-// How rows of the schema orders are read, for the files of Store.
+// Helpers that convert between rows of the `orders` schema and C++ types. Internal to this module.
 
 namespace bookstore::orders {
 
 inline State state_of(const postgres::Row& row) {
   const auto state = state_from_text(row.raw("state"));
-  BOOKSTORE_CHECK(state.has_value(), "a row has a state that the code does not know");
+  BOOKSTORE_CHECK(state.has_value(), "unknown order state in orders.orders");
   return *state;
 }
 
@@ -32,7 +32,7 @@ inline constexpr postgres::Statement kOrderLines{
     "SELECT book_id, title, quantity, unit_price_minor FROM orders.order_line "
     "WHERE order_id = $1 ORDER BY position"};
 
-// For a SELECT or RETURNING on one order; read by customer_of.
+// Column list for a SELECT or RETURNING clause, read by customer_of().
 #define ORDER_CUSTOMER                                                                            \
   "coalesce(customer_id, '') AS customer_id, (extract(epoch FROM created_at) * 1000)::bigint AS " \
   "created_ms"
@@ -41,7 +41,8 @@ inline OrderCustomer customer_of(const postgres::Row& row) {
   return {row.text("customer_id"), row.int64("created_ms")};
 }
 
-// An address is an array of its lines; the recipient's name stands behind those of a gift.
+// An address is stored as an array of six strings. A shipping address has the recipient's name as a
+// seventh.
 inline std::vector<std::string> lines_of(const Address& address) {
   return {address.line1,  address.line2,       address.city,
           address.region, address.postal_code, address.country};
@@ -52,7 +53,7 @@ inline std::vector<std::string> lines_of(const ShippingAddress& shipping) {
   return lines;
 }
 inline Address address_of(const std::vector<std::string>& lines) {
-  BOOKSTORE_CHECK(lines.size() >= 6, "an address of ", lines.size(), " lines");
+  BOOKSTORE_CHECK(lines.size() >= 6, "stored address has only ", lines.size(), " fields");
   return {lines[0], lines[1], lines[2], lines[3], lines[4], lines[5]};
 }
 

@@ -36,7 +36,7 @@ constexpr size_t index_of(State state) {
 
 using Reach = std::array<std::array<bool, kStateCount>, kStateCount>;
 
-// Transitive closure (Warshall 1962) of the moves.
+// Computes the transitive closure of the transitions (Warshall 1962).
 constexpr Reach closure() {
   Reach reach{};
   for (const Move& move : kMoves) reach[index_of(move.from)][index_of(move.to)] = true;
@@ -92,10 +92,10 @@ Projection judge_projection(const Projected& row, const Projected& transition) {
   if (transition.executor_index == row.executor_index && transition.state == row.state) {
     return Projection::kKnown;
   }
-  // One index makes one state: another state under the same index is somebody's bug.
+  // Each log index produces one state, so a different state at the same index is a bug.
   if (transition.executor_index == row.executor_index) return Projection::kIllegal;
-  // The answer path writes `accepted` with the index of the Submit; a projection may tell the row
-  // its own state again under a later index only where the table leads back to it.
+  // The submit path writes `accepted` with the Submit's index. The same state at a later index is
+  // legal only if the table has a cycle back to it.
   return legal_path(row.state, transition.state) ? Projection::kApply : Projection::kIllegal;
 }
 

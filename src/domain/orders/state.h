@@ -7,22 +7,22 @@
 #include <string>
 #include <string_view>
 
-// The states of an order and the moves between them: one table for everybody. The orchestrator,
-// the executor's projection, the SQL (which is given paths_text()) and the drawing in
-// docs/ARCHITECTURE.md (mermaid()) all read it here.
+// The order state machine. Its transition table is the single source for the orchestrator, the
+// executor's projection, the SQL (through paths_text()) and the diagram in docs/ARCHITECTURE.md
+// (through mermaid()).
 namespace bookstore::orders {
 
 enum class State : uint8_t {
-  kReceived,        // claimed and priced; being checked
-  kRejected,        // terminal: a verdict, or a reason that frees the key (the reason says which)
-  kInReview,        // a person decides; uncharged
-  kSubmitting,      // the outcome is durable; the executor may or may not know it
-  kAccepted,        // in the executor's log: it will be executed exactly once
-  kExecuting,       // begun at the participants
-  kCompleted,       // terminal: captured and consumed
-  kFailed,          // terminal: nothing charged, stock returned
-  kNeedsAttention,  // parked with a reason for an operator
-  kCanceled,        // terminal: canceled before it was begun
+  kReceived,  // Claimed and priced; validation is in progress.
+  kRejected,  // Terminal. Never executed; see the order's reason.
+  kInReview,  // Waiting for manual review; not charged.
+  kSubmitting,  // The outcome is durable; the executor may or may not have the order.
+  kAccepted,  // In the executor's log; will be executed exactly once.
+  kExecuting,  // Two-phase commit has started.
+  kCompleted,  // Terminal. Payment captured and stock consumed.
+  kFailed,  // Terminal. Nothing charged and stock released.
+  kNeedsAttention,  // Execution is suspended for an operator; see the order's reason.
+  kCanceled,  // Terminal. Canceled before execution started.
 };
 inline constexpr size_t kStateCount = 10;
 
@@ -37,40 +37,41 @@ struct Move {
   friend bool operator==(const Move&, const Move&) = default;
 };
 
-// Every legal single move, in the order of an order's life.
+// Returns every legal single transition, in lifecycle order.
 std::span<const Move> moves();
 bool legal_move(State from, State to);
 
-// True when one or more legal moves lead from `from` to `to`. Not reflexive, but executing and
-// needs_attention lead back to themselves.
+// Returns true if one or more legal transitions lead from `from` to `to`. Only executing and
+// needs_attention have a path to themselves.
 bool legal_path(State from, State to);
 
-// No move leaves it.
+// Returns true if no transition leaves `state`.
 bool terminal(State state);
 
-// "received", "in_review", …: the form of rows, JSON and docs.
+// Returns the name used in the database, JSON and docs, e.g. "in_review".
 std::string_view to_text(State state);
 std::optional<State> state_from_text(std::string_view text);
 
-// What a projected transition (a state of the executor and the log index that made it) does to a
-// row. An older index never overwrites a newer one, a terminal state is never left, and several
-// moves at once are legal where the table has a path.
+// The effect on a row of projecting an executor state and its log index. An older index never
+// overwrites a newer one and a terminal state is never left. Intermediate states may be skipped if
+// the table has a path.
 enum class Projection {
-  kApply,    // the row takes the state and the index
-  kKnown,    // the row has this index already, with this state
-  kOlder,    // the row is ahead
-  kIllegal,  // no path: refused and counted; in tests a failed CHECK
+  kApply,  // The row takes the new state and index.
+  kKnown,  // The row already has this index and state.
+  kOlder,  // The row has a newer index.
+  kIllegal,  // No legal path. The transition is rejected and counted.
 };
 struct Projected {
   State state;
-  uint64_t executor_index = 0;  // 0: the row was never projected
+  uint64_t executor_index = 0;  // 0: the row was never projected.
 };
 Projection judge_projection(const Projected& row, const Projected& transition);
 
-// "submitting>accepted" for every pair with a path, for SQL that must agree with this table.
+// Returns "from>to" (e.g. "submitting>accepted") for every pair of states with a path, for use in
+// SQL.
 std::span<const std::string> paths_text();
 
-// The table as a Mermaid stateDiagram-v2, byte for byte what docs/ARCHITECTURE.md shows.
+// Returns the table as a Mermaid stateDiagram-v2, exactly as shown in docs/ARCHITECTURE.md.
 std::string mermaid();
 
 }  // namespace bookstore::orders

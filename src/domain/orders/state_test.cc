@@ -10,8 +10,8 @@
 namespace bookstore::orders {
 namespace {
 
-// The moves, written once more by hand: the table must say exactly this.
-TEST(OrderStates, TheTableIsTheOneOfTheDesign) {
+// Compares the table with an independent, hand-written copy.
+TEST(OrderStates, TransitionTableMatchesDesign) {
   const std::set<std::string> design = {
       "received>rejected",         "received>in_review",        "received>submitting",
       "in_review>submitting",      "in_review>rejected",        "in_review>canceled",
@@ -24,7 +24,7 @@ TEST(OrderStates, TheTableIsTheOneOfTheDesign) {
     table.insert(std::string(to_text(move.from)) + ">" + std::string(to_text(move.to)));
   }
   EXPECT_EQ(table, design);
-  EXPECT_EQ(moves().size(), design.size()) << "a move is listed twice";
+  EXPECT_EQ(moves().size(), design.size()) << "a transition is listed twice";
 }
 
 TEST(OrderStates, ExactlyFourStatesAreTerminal) {
@@ -35,7 +35,7 @@ TEST(OrderStates, ExactlyFourStatesAreTerminal) {
   EXPECT_EQ(ends, (std::set<std::string_view>{"rejected", "completed", "failed", "canceled"}));
 }
 
-TEST(OrderStates, TextsRoundTripAndOthersAreRefused) {
+TEST(OrderStates, NamesRoundTripAndUnknownNamesAreRejected) {
   std::set<std::string_view> texts;
   for (const State state : kStates) {
     texts.insert(to_text(state));
@@ -47,7 +47,7 @@ TEST(OrderStates, TextsRoundTripAndOthersAreRefused) {
   }
 }
 
-TEST(OrderStates, APathIsExactlyWhatAWalkOfLegalMovesCanReach) {
+TEST(OrderStates, LegalPathMatchesGraphReachability) {
   for (const State start : kStates) {
     std::set<State> reached;
     std::vector<State> open = {start};
@@ -65,7 +65,7 @@ TEST(OrderStates, APathIsExactlyWhatAWalkOfLegalMovesCanReach) {
   }
 }
 
-TEST(OrderStates, EveryStateIsReachedAndEveryStateCanEnd) {
+TEST(OrderStates, EveryStateIsReachableAndCanTerminate) {
   for (const State state : kStates) {
     if (state != State::kReceived) {
       EXPECT_TRUE(legal_path(State::kReceived, state)) << to_text(state);
@@ -78,9 +78,9 @@ TEST(OrderStates, EveryStateIsReachedAndEveryStateCanEnd) {
   }
 }
 
-// Any interleaving of repeated, late and skipped transitions of one legal history leaves the row
-// where the newest one puts it.
-TEST(Projection, AnyOrderOfDeliveryEndsInTheNewestState) {
+// Duplicated, reordered and skipped transitions of a legal history always leave the row in the
+// newest state delivered.
+TEST(Projection, AnyDeliveryOrderEndsInNewestState) {
   for (uint64_t seed = 1; seed <= 500; ++seed) {
     base::SeededRandom random(seed);
     std::vector<Projected> history;
@@ -114,7 +114,7 @@ TEST(Projection, AnyOrderOfDeliveryEndsInTheNewestState) {
   }
 }
 
-TEST(Projection, ATerminalRowIsNeverLeft) {
+TEST(Projection, TerminalStateIsNeverLeft) {
   for (const State end : kStates) {
     if (!terminal(end)) continue;
     for (const State to : kStates) {
@@ -124,11 +124,11 @@ TEST(Projection, ATerminalRowIsNeverLeft) {
   }
 }
 
-TEST(Projection, TwoStatesUnderOneIndexAreRefused) {
+TEST(Projection, DifferentStateAtSameIndexIsIllegal) {
   EXPECT_EQ(judge_projection({State::kExecuting, 7}, {State::kCompleted, 7}), Projection::kIllegal);
 }
 
-TEST(OrderStates, TheSqlTextListsExactlyThePaths) {
+TEST(OrderStates, PathsTextListsExactlyTheLegalPaths) {
   std::set<std::string> texts(paths_text().begin(), paths_text().end());
   for (const State from : kStates) {
     for (const State to : kStates) {
@@ -138,13 +138,13 @@ TEST(OrderStates, TheSqlTextListsExactlyThePaths) {
   }
 }
 
-TEST(OrderStates, TheDrawingShowsEveryMoveOnceAndNothingElse) {
+TEST(OrderStates, DiagramShowsEachTransitionOnce) {
   const std::string drawing = mermaid();
   size_t arrows = 0;
   for (size_t at = drawing.find("-->"); at != std::string::npos; at = drawing.find("-->", at + 1)) {
     ++arrows;
   }
-  EXPECT_EQ(arrows, moves().size() + 1 + 4) << "moves, the start, and four ends";
+  EXPECT_EQ(arrows, moves().size() + 1 + 4) << "transitions, one start and four ends";
   for (const Move& move : moves()) {
     const std::string line =
         "  " + std::string(to_text(move.from)) + " --> " + std::string(to_text(move.to)) + "\n";

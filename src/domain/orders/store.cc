@@ -23,17 +23,17 @@ constexpr Statement kRetake{
 
 // --- Outcomes ------------------------------------------------------------------------------------
 
-// Sends no NOTIFY, as kWriteOutcomes (outcome_rows.cc).
+// Sends no NOTIFY; see kWriteOutcomes in outcome_rows.cc.
 constexpr Statement kAccept{
     "UPDATE orders.orders SET state = 'accepted', revision = revision + 1, updated_at = now(), "
     "executor_index = $3, clock = $4 "
     "WHERE order_id = $1 AND state = 'submitting' AND attempt = $2"};
 
 constexpr Statement kRejectSubmitting{
-    "WITH moved AS (UPDATE orders.orders SET state = 'rejected', reason = $3, "
+    "WITH updated AS (UPDATE orders.orders SET state = 'rejected', reason = $3, "
     "revision = revision + 1, updated_at = now(), answer_status = $4, answer_body = $5 "
     "WHERE order_id = $1 AND state = 'submitting' AND attempt = $2 AND NOT was_in_review "
-    "RETURNING order_id) SELECT pg_notify('order_moved', order_id) FROM moved"};
+    "RETURNING order_id) SELECT pg_notify('order_moved', order_id) FROM updated"};
 
 // --- Reading ----------------------------------------------------------------------------------
 
@@ -121,7 +121,7 @@ absl::StatusOr<Order> Store::read(const base::OrderId& order_id, base::Deadline 
   order.lines = read_lines(results[1]);
   order.total = {row.text("currency"), row.int64("total_minor")};
   const auto shipping_class = shipping_class_from_text(row.raw("shipping_class"));
-  BOOKSTORE_CHECK(shipping_class.has_value(), "a row has an unknown shipping class");
+  BOOKSTORE_CHECK(shipping_class.has_value(), "unknown shipping class in orders.orders");
   order.shipping_class = *shipping_class;
   order.card_brand = row.text("card_brand");
   order.card_last4 = row.text("card_last4");

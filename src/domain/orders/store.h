@@ -17,108 +17,109 @@
 
 namespace bookstore::orders {
 
-// An Idempotency-Key as the database knows it: HMACs of 32 bytes.
+// The stored form of an Idempotency-Key. The strings are 32-byte HMACs.
 struct Key {
-  std::string scope;  // of the route
-  std::string hash;   // of what the client sent
-  // Of route and shopper: keys belonged to both before they had 16 characters or more.
+  std::string scope;  // HMAC of the route.
+  std::string hash;  // HMAC of the key that the client sent.
+  // HMAC of route and e-mail address: the scope of records from before the 16-character minimum.
   std::string shopper_scope;
-  bool unguessable = true;  // 16 characters or more: found whoever the form names
+  bool unguessable = true;  // 16 or more characters; matches regardless of the e-mail address.
 };
 
-// Who used this key, and for the same form?
+// A key to look up, and the request to compare with the key's order.
 struct AskedKey {
   Key key;
-  std::string fingerprint;  // HMAC of the canonical body
+  std::string fingerprint;  // HMAC of the canonical body.
 };
 
+// The checkout's HTTP response, kept for replay.
 struct StoredAnswer {
-  int status = 0;  // 0: the order has none
+  int status = 0;  // 0: the order has no response yet.
   std::string body;
 };
 
-// Whose order it is, and since when: what the customer token of its answer says.
+// The customer id and issue time that go into an order's customer token.
 struct OrderCustomer {
-  std::string id;  // "cus_…"; empty for orders from before there were any
+  std::string id;  // "cus_…". Empty for orders that predate customer ids.
   base::WallMs since_ms = 0;
 };
 
-// A key's record and what a decision about it needs.
+// A used key and the data of its order.
 struct KeyRecord {
   FoundKey found;
   base::OrderId order_id;
   int32_t attempt = 0;
   StoredAnswer answer;
-  bool answer_is_old = false;  // more than 24 h: the order says more than the first answer does
+  bool answer_is_old = false;  // The order is more than 24 hours old.
   OrderCustomer customer;
 };
 
-// The order under a used key that makes way for a new one: what decide_key said (kTryAgain,
-// kSupersede).
+// The order whose key a new order takes over, after decide_key() returned kTryAgain or kSupersede.
 struct Replaced {
   base::OrderId order_id;
   int32_t attempt = 0;
-  bool received = false;  // kSupersede: ends it, if nobody has gone on with it
-  int32_t refusals = 0;   // of the new record
+  bool received = false;  // For kSupersede: reject the order if its lease is still expired.
+  int32_t refusals = 0;  // The count to store with the key.
 };
 
-// A new order, priced.
+// A new, priced order to insert.
 struct Claim {
   base::OrderId order_id;
   Key key;
-  std::string fingerprint;   // HMAC of the canonical body, 32 bytes
-  std::string customer_key;  // HMAC of the e-mail
-  std::string customer_id;   // of the token that came with it, or a new one
+  std::string fingerprint;  // HMAC of the canonical body, 32 bytes.
+  std::string customer_key;  // HMAC of the e-mail address.
+  std::string customer_id;  // From the request's customer token, or newly generated.
   Customer customer;
   Address billing_address;
   std::optional<ShippingAddress> shipping_address;
   ShippingClass shipping_class = ShippingClass::kStandard;
-  std::vector<Line> lines;  // at least one, of different books
+  std::vector<Line> lines;  // At least one; each for a different book.
   base::Money total;
   base::DurationMs lease_ms = 0;
-  std::optional<Replaced> replaces;  // nothing: the key is new
+  std::optional<Replaced> replaces;  // Empty if the key is new.
 };
 
-// An order that this process works on now.
+// A `received` order whose lease this process holds.
 struct Held {
   base::OrderId order_id;
   int32_t attempt = 0;
-  base::WallMs database_ms = 0;  // the database's clock at the claim
+  base::WallMs database_ms = 0;  // Database time when the lease was acquired.
   std::vector<Line> lines;
   base::Money total;
   OrderCustomer customer;
 };
 
-// What is written before anybody hears of it: compares (received, attempt).
+// The result of validation, stored before it is sent to anyone. Written by compare-and-set on
+// (received, attempt).
 struct Outcome {
   base::OrderId order_id;
   int32_t attempt = 0;
   State to = State::kRejected;  // rejected, in_review or submitting
-  std::string reason;           // rejected only
+  std::string reason;  // Only if rejected.
   std::string card_token, card_brand, card_last4;
-  std::string fraud_verdict;  // approve, review, reject; empty without a score
+  std::string fraud_verdict;  // approve, review or reject. Empty if there is no score.
   double fraud_score = 0;
   std::vector<std::string> fraud_reasons;
   std::vector<std::string> policies;
-  std::string policy_reason;  // who was away, and how; may be empty
+  std::string policy_reason;  // Which services failed, and how. May be empty.
   std::vector<std::string> degraded;
   std::string suggestions_json = "[]";
   StoredAnswer answer;
-  std::string submit_bytes;           // submitting only
-  base::WallMs accept_before_ms = 0;  // submitting only; replicated time, like all of them
+  std::string submit_bytes;  // Only if submitting.
+  base::WallMs accept_before_ms = 0;  // Only if submitting. On the executor's clock.
   std::string clock;
-  // Of the checkers that were given the order: "verification=HOST:PORT".
+  // Checker instances that received the order, as "verification=HOST:PORT".
   std::vector<std::string> instances;
-  bool cleans_up = true;  // the checkers have something to forget
+  bool cleans_up = true;  // Whether to queue cleanup at the checkers.
 };
 
-// A `submitting` order whose lease was over and is now ours.
+// A `submitting` order whose expired lease this process has taken over.
 struct TakenOver {
   base::OrderId order_id;
   int32_t attempt = 0;
   std::string submit_bytes;
-  // Of the row. The Submit must say this one, whatever submit_bytes have: for an approved order the
-  // take-over wrote a new one.
+  // The row's value, which overrides the one in submit_bytes. A takeover renews it for approved
+  // orders.
   base::WallMs accept_before_ms = 0;
   bool was_in_review = false;
   std::string clock;
@@ -126,56 +127,57 @@ struct TakenOver {
   OrderCustomer customer;
 };
 
-// An order as a review finds it, with all that its Submit is made of.
+// An order as read for a review decision, with all fields needed to build its Submit.
 struct Reviewed {
   base::OrderId order_id;
   State state = State::kInReview;
   int64_t revision = 0;
-  std::vector<Line> lines;  // not of overdue_reviews(): nothing is submitted of those
+  std::vector<Line> lines;  // Not filled by overdue_reviews().
   base::Money total;
   ShippingClass shipping_class = ShippingClass::kStandard;
   std::string card_token;
   std::string clock;
 };
 
-// What came of a review: compares (in_review, revision).
+// The result of a review. Written by compare-and-set on (in_review, revision).
 struct ReviewDecision {
   base::OrderId order_id;
   int64_t revision = 0;
-  State to = State::kRejected;  // submitting (attempt + 1), rejected, or canceled by its customer
-  std::string reason;           // unless submitting
-  std::string by;               // an operator, "customer" or "sweep"
-  std::string note;             // may be empty
+  State to = State::kRejected;  // submitting (as attempt + 1), rejected or canceled.
+  std::string reason;  // Empty if submitting.
+  std::string by;  // An operator's name, "customer" or "sweep".
+  std::string note;  // May be empty.
   std::string clock;
-  base::DurationMs lease_ms = 0;  // submitting only, as the next two
-  std::string submit_bytes;       // with accept_before_ms in them
+  base::DurationMs lease_ms = 0;  // This and the next two fields: only if submitting.
+  std::string submit_bytes;  // Must contain accept_before_ms.
   base::WallMs accept_before_ms = 0;
 };
 
-// One transition of the executor, as its log made it.
+// A state transition from the executor's log, at log index `index`.
 struct Transition {
   base::OrderId order_id;
   State state = State::kAccepted;
   std::string reason;
   uint64_t index = 0;
-  std::string
-      clock;  // the executor's of the order (wire form); the row gets the join; may be empty
+  // The executor's encoded vector clock for the order, merged into the row's. May be empty.
+  std::string clock;
 };
 
-// A row that a projected terminal transition found or left terminal. Nothing ever moves it again,
-// so no Submit with a later accept_before can come (docs/adr/0006).
+// A row that is terminal after a terminal transition was projected. It never changes again, so no
+// Submit with a later accept_before can arrive (docs/adr/0006).
 struct SettledRow {
   base::OrderId order_id;
   base::WallMs accept_before_ms = 0;
 };
 
+// The number of orders per Projection result (state.h) in one call of Store::project().
 struct ProjectionReport {
   size_t applied = 0;
   size_t known = 0;
   size_t older = 0;
-  size_t illegal = 0;               // refused: the table has no path
-  size_t unknown = 0;               // no such row
-  std::vector<SettledRow> settled;  // an illegal or unknown one is not among them
+  size_t illegal = 0;  // Rejected: the table has no path.
+  size_t unknown = 0;  // No such row.
+  std::vector<SettledRow> settled;  // Excludes illegal and unknown transitions.
 };
 
 struct Unfinished {
@@ -184,41 +186,48 @@ struct Unfinished {
   uint64_t executor_index = 0;
 };
 
-// Orders and their keys in PostgreSQL (schema orders). Any thread; blocks in the database.
-// "False: lost" means that the compare failed: somebody else moved the order; re-read it and
-// answer as a retry would. UNAVAILABLE and DEADLINE_EXCEEDED of a write: nobody knows whether it
-// happened; every write here may be found done by the next reader.
+// Stores orders and their idempotency keys in PostgreSQL (schema `orders`). Thread-safe; the
+// methods block on the database.
+//
+// State changes are compare-and-set operations. A false or empty result means that the order
+// changed concurrently; the caller should read it again and respond as it would to a retry. A write
+// that fails with UNAVAILABLE or DEADLINE_EXCEEDED may still have committed.
 class Store {
  public:
   static constexpr size_t kBatchMax = 32;
 
+  // `pool` must outlive the store.
   explicit Store(postgres::Pool& pool);
 
-  // Looks keys up in the caller's batch; read_keys reads the result at the index returned: what
-  // each of the `asked` ones has, in their order.
+  // Adds a key lookup to `batch` and returns the index of its result. read_keys() converts that
+  // result to one entry per query, in order, which is empty for an unused key.
   static size_t add_find_keys(postgres::Batch& batch, std::span<const AskedKey* const> asked);
   static std::vector<std::optional<KeyRecord>> read_keys(const postgres::Result& rows,
                                                          size_t asked);
   absl::StatusOr<std::optional<KeyRecord>> find_key(const AskedKey& asked, base::Deadline deadline);
-  // Claims the key, or takes it over from the order that it names, and inserts the order
-  // `received`, attempt 1, in one transaction. AlreadyExists: another request was faster.
+  // Inserts the order as `received`, attempt 1, and claims its key or takes it over from
+  // `claim.replaces`, in one transaction. Returns AlreadyExists if another request won the race.
   absl::StatusOr<Held> claim(const Claim& claim, base::Deadline deadline);
-  // A `received` order whose lease lapsed: attempt + 1. Empty: lost.
+  // Takes a new lease, as attempt + 1, on a `received` order whose lease has expired.
   absl::StatusOr<std::optional<Held>> retake(const base::OrderId& order_id, int32_t attempt,
                                              base::DurationMs lease_ms, base::Deadline deadline);
 
-  // False: lost.
+  // Changes received → `outcome.to` if `outcome.attempt` is still current. Concurrent calls are
+  // batched.
   absl::StatusOr<bool> write_outcome(const Outcome& outcome, base::Deadline deadline);
-  // submitting → accepted, by this attempt. False: lost (the projection may have been faster).
+  // Changes submitting → accepted if `attempt` is still current. Also returns false if the
+  // projection got there first.
   absl::StatusOr<bool> accept(const base::OrderId& order_id, int32_t attempt, uint64_t index,
                               const std::string& clock, base::Deadline deadline);
-  // submitting → rejected(no_leader | queue_full | expired), by this attempt.
+  // Changes submitting → rejected if `attempt` is still current and the order was never in review.
+  // `reason` must not be a business rejection.
   absl::StatusOr<bool> reject_submitting(const base::OrderId& order_id, int32_t attempt,
                                          std::string_view reason, const StoredAnswer& answer,
                                          base::Deadline deadline);
 
-  // One named order (the shopper asks), or the oldest ones (nobody asks); attempt + 1. An order
-  // that was in review never expires: it gets `accept_before_ms`.
+  // Take a new lease, as attempt + 1, on `submitting` orders whose lease has expired: one given
+  // order for a client retry, or the oldest ones for lease recovery. An order that was in review
+  // never expires, so it gets the new `accept_before_ms`.
   absl::StatusOr<std::optional<TakenOver>> take_over(const base::OrderId& order_id, int32_t attempt,
                                                      base::DurationMs lease_ms,
                                                      base::WallMs accept_before_ms,
@@ -226,33 +235,36 @@ class Store {
   absl::StatusOr<std::vector<TakenOver>> take_over_lapsed(size_t limit, base::DurationMs lease_ms,
                                                           base::WallMs accept_before_ms,
                                                           base::Deadline deadline);
-  // received, 10 min past its lease → rejected(abandoned). How many.
+  // Rejects as `abandoned` up to `limit` `received` orders whose lease expired at least 10 minutes
+  // ago. Returns the number rejected.
   absl::StatusOr<int64_t> reject_abandoned(size_t limit, base::Deadline deadline);
 
-  // NotFound.
+  // Reads an order in any state. Returns NotFound if it does not exist.
   absl::StatusOr<Reviewed> read_review(const base::OrderId& order_id, base::Deadline deadline);
-  // Orders that nobody decided about within seven days, the longest overdue first.
+  // Returns up to `limit` orders that have been in review for over seven days, most overdue first.
   absl::StatusOr<std::vector<Reviewed>> overdue_reviews(size_t limit, base::Deadline deadline);
-  // The row's attempt; empty: lost.
+  // Stores the decision. Returns the order's attempt number, or nullopt if the compare-and-set
+  // failed.
   absl::StatusOr<std::optional<int32_t>> decide_review(const ReviewDecision& decision,
                                                        base::Deadline deadline);
 
-  // What the row says is as durable as a commit of ours, also where the one that wrote it never
-  // heard so: a lock is a write, which waits for the database's standby.
+  // Waits until the order's row is as durable as our own commits, even if its writer never received
+  // an acknowledgement. It takes a row lock, which is a write and therefore waits for the standby.
   absl::Status make_sure(const base::OrderId& order_id, base::Deadline deadline);
 
-  // NotFound.
+  // Returns NotFound if the order does not exist.
   absl::StatusOr<Order> read(const base::OrderId& order_id, base::Deadline deadline);
 
-  // Applies what the table allows (judge_projection), in one transaction; of several transitions
-  // of one order the newest counts. At most kBatchMax. Idempotent.
+  // Applies the transitions that classify_projection() allows, in one transaction. Only the newest
+  // transition of each order is used. Takes at most kBatchMax transitions. Idempotent.
   absl::StatusOr<ProjectionReport> project(std::span<const Transition> transitions,
                                            base::Deadline deadline);
-  // Orders that the executor may still move, by id, after `after` (empty: from the first).
+  // Lists orders that the executor may still change, in id order, starting after `after` (empty:
+  // from the first).
   absl::StatusOr<std::vector<Unfinished>> unfinished(const std::string& after, size_t limit,
                                                      base::Deadline deadline);
 
-  // Moves that were refused since the start: a counter that should stay 0.
+  // Returns the number of illegal transitions rejected since startup. It should stay 0.
   uint64_t illegal_moves() const { return illegal_moves_.load(); }
 
  private:
@@ -264,7 +276,7 @@ class Store {
   absl::StatusOr<std::vector<TakenOver>> take_over_rows(absl::StatusOr<postgres::Result> rows);
 
   postgres::Pool& pool_;
-  postgres::Combiner<Claim, base::WallMs> claims_;  // the database's clock at the claim
+  postgres::Combiner<Claim, base::WallMs> claims_;  // Returns the database time of the claim.
   postgres::Combiner<Outcome, bool> outcomes_;
   std::atomic<uint64_t> illegal_moves_{0};
 };

@@ -15,7 +15,7 @@
 namespace bookstore::orders {
 namespace {
 
-TEST_F(OrdersStore, AClaimedOrderIsReadAsItWasClaimed) {
+TEST_F(OrdersStore, ClaimedOrderCanBeReadBack) {
   const Claim claimed = new_claim();
   const Held held = claim(claimed);
   EXPECT_EQ(held.attempt, 1);
@@ -40,7 +40,7 @@ TEST_F(OrdersStore, AClaimedOrderIsReadAsItWasClaimed) {
             absl::StatusCode::kNotFound);
 }
 
-TEST_F(OrdersStore, OneOfManyRequestsWithOneKeyClaimsIt) {
+TEST_F(OrdersStore, OneOfConcurrentClaimsWithSameKeyWins) {
   constexpr int kRequests = 8;
   std::vector<Claim> claims;
   for (int at = 0; at < kRequests; ++at) claims.push_back(new_claim());
@@ -61,19 +61,19 @@ TEST_F(OrdersStore, OneOfManyRequestsWithOneKeyClaimsIt) {
   EXPECT_EQ((*rows)[0].int64("n"), 1) << "a lost claim left an order behind";
 }
 
-TEST_F(OrdersStore, AnotherFormUnderTheKeyOfAPurchaseIsNoticed) {
+TEST_F(OrdersStore, DetectsKeyReuseWithDifferentRequest) {
   Claim claimed = new_claim();
   write(outcome(claim(claimed), State::kInReview));
   claimed.fingerprint = std::string(32, 'g');
   EXPECT_EQ(decide_key(find(claimed)->found).verdict, KeyVerdict::kReused);
 }
 
-TEST_F(OrdersStore, ALapsedLeaseIsRetakenOnceWithTheSamePrices) {
+TEST_F(OrdersStore, ExpiredLeaseIsRetakenOnceAtSamePrices) {
   const Claim claimed = new_claim();
   const Held first = claim(claimed);
   auto early = store_->retake(first.order_id, 1, 5'000, deadline());
   ASSERT_TRUE(early.ok());
-  EXPECT_FALSE(early->has_value()) << "the lease was still running";
+  EXPECT_FALSE(early->has_value()) << "the lease had not expired";
 
   lapse_leases();
   EXPECT_EQ(decide_key(find(claimed)->found).verdict, KeyVerdict::kRetake);
@@ -88,7 +88,7 @@ TEST_F(OrdersStore, ALapsedLeaseIsRetakenOnceWithTheSamePrices) {
   EXPECT_TRUE(write(outcome(**second, State::kSubmitting)));
 }
 
-TEST_F(OrdersStore, AnOutcomeIsWrittenOnceAndItsBytesAreReplayed) {
+TEST_F(OrdersStore, OutcomeIsWrittenOnceAndResponseIsPreserved) {
   const Claim claimed = new_claim();
   const Held held = claim(claimed);
   Outcome written = outcome(held, State::kSubmitting);
@@ -116,7 +116,7 @@ TEST_F(OrdersStore, AnOutcomeIsWrittenOnceAndItsBytesAreReplayed) {
   EXPECT_EQ(order.clock, written.clock);
 }
 
-TEST_F(OrdersStore, ARefusedOrderHandsItsKeyToTheNextAndTheTriesAreCounted) {
+TEST_F(OrdersStore, KeyOfRejectedOrderIsTransferredWithRejectionCount) {
   const Claim declined = new_claim("declined");
   const Held first = claim(declined);
   EXPECT_TRUE(write(outcome(first, State::kRejected, "order_declined")));
@@ -137,7 +137,7 @@ TEST_F(OrdersStore, ARefusedOrderHandsItsKeyToTheNextAndTheTriesAreCounted) {
   EXPECT_FALSE(store_->read(other_tab.order_id, deadline()).ok()) << "it left an order behind";
 }
 
-TEST_F(OrdersStore, OfManyTabsThatCorrectOneFormOneGetsTheKey) {
+TEST_F(OrdersStore, OneOfConcurrentCorrectionsGetsKey) {
   const Claim declined = new_claim();
   const Held first = claim(declined);
   write(outcome(first, State::kRejected, "card_declined"));
@@ -160,26 +160,27 @@ TEST_F(OrdersStore, OfManyTabsThatCorrectOneFormOneGetsTheKey) {
   EXPECT_EQ(lost, 5);
 }
 
-TEST_F(OrdersStore, ACorrectedFormEndsAnOrderThatNobodyWorksOn) {
+TEST_F(OrdersStore, CorrectedRequestSupersedesOrderWithExpiredLease) {
   const Claim left = new_claim();
   const Held old = claim(left);
   Claim corrected = new_claim();
   corrected.fingerprint = std::string(32, 'g');
   corrected.replaces = Replaced{old.order_id, 1, true, 0};
   EXPECT_EQ(store_->claim(corrected, deadline()).status().code(), absl::StatusCode::kAlreadyExists)
-      << "its lease is running";
+      << "the lease has not expired";
   lapse_leases();
   EXPECT_EQ(decide_key(find(corrected)->found).verdict, KeyVerdict::kSupersede);
   claim(corrected);
   EXPECT_EQ(read(old.order_id).state, State::kRejected);
   EXPECT_EQ(read(old.order_id).reason, "superseded");
-  // Whoever had it wakes up.
+  // The previous lease holder resumes.
   EXPECT_FALSE(write(outcome(old, State::kSubmitting)));
   EXPECT_FALSE(store_->retake(old.order_id, 1, 5'000, deadline())->has_value());
 }
 
-// Before keys had a shopper's scope and any length; such records go on protecting.
-TEST_F(OrdersStore, AKeyOfAnEarlierVersionProtectsItsShopper) {
+// Earlier versions accepted keys of any length and scoped them to a shopper. Those records must
+// still match.
+TEST_F(OrdersStore, LegacyShortKeyMatchesOnlyItsShopper) {
   Claim old = new_claim("short");
   old.key.scope = std::string(32, 'a');
   write(outcome(claim(old), State::kInReview));
@@ -188,12 +189,12 @@ TEST_F(OrdersStore, AKeyOfAnEarlierVersionProtectsItsShopper) {
   now.key.unguessable = false;
   EXPECT_TRUE(find(now).has_value());
   now.key.shopper_scope = std::string(32, 'b');
-  EXPECT_FALSE(find(now).has_value()) << "somebody else's short key";
+  EXPECT_FALSE(find(now).has_value()) << "another shopper's short key";
   now.key.unguessable = true;
-  EXPECT_TRUE(find(now).has_value()) << "a long key is one shopper's, whatever address is typed";
+  EXPECT_TRUE(find(now).has_value()) << "a long key matches with any e-mail address";
 }
 
-TEST_F(OrdersStore, AcceptedIsWrittenByTheSubmittingAttemptAlone) {
+TEST_F(OrdersStore, OnlyCurrentAttemptCanAccept) {
   const Held held = submitting();
   EXPECT_FALSE(*store_->accept(held.order_id, held.attempt + 1, 7, "c", deadline()));
   EXPECT_TRUE(*store_->accept(held.order_id, held.attempt, 7, "c", deadline()));
@@ -202,7 +203,7 @@ TEST_F(OrdersStore, AcceptedIsWrittenByTheSubmittingAttemptAlone) {
   EXPECT_EQ(read(held.order_id).revision, 3);
 }
 
-TEST_F(OrdersStore, ARefusedSubmissionMayBeTriedAgainAtOnce) {
+TEST_F(OrdersStore, RejectedSubmissionCanBeRetriedImmediately) {
   const Claim claimed = new_claim();
   const Held held = claim(claimed);
   write(outcome(held, State::kSubmitting));
@@ -213,11 +214,11 @@ TEST_F(OrdersStore, ARefusedSubmissionMayBeTriedAgainAtOnce) {
   EXPECT_EQ(decide_key(find(claimed)->found).verdict, KeyVerdict::kTryAgain);
 }
 
-TEST_F(OrdersStore, LapsedSubmissionsAreTakenOverByOneWorkerEach) {
+TEST_F(OrdersStore, EachExpiredSubmissionIsTakenOverByOneWorker) {
   std::set<std::string> expected;
   for (int at = 0; at < 10; ++at) expected.insert(submitting().order_id.value);
   EXPECT_TRUE(store_->take_over_lapsed(100, 5'000, 120'000, deadline())->empty())
-      << "leases are running";
+      << "the leases have not expired";
   lapse_leases();
 
   std::vector<std::vector<TakenOver>> taken(4);
@@ -242,7 +243,7 @@ TEST_F(OrdersStore, LapsedSubmissionsAreTakenOverByOneWorkerEach) {
   EXPECT_EQ(std::set<std::string>(seen.begin(), seen.end()), expected);
 }
 
-TEST_F(OrdersStore, TheOldAttemptCannotRejectWhatWasTakenOver) {
+TEST_F(OrdersStore, OldAttemptCannotRejectAfterTakeover) {
   const Held held = submitting();
   lapse_leases();
   const auto taken = store_->take_over(held.order_id, 1, 5'000, 120'000, deadline());
@@ -254,7 +255,7 @@ TEST_F(OrdersStore, TheOldAttemptCannotRejectWhatWasTakenOver) {
   EXPECT_EQ(read(held.order_id).state, State::kSubmitting);
 }
 
-TEST_F(OrdersStore, OnlyLongAbandonedOrdersAreRejectedAsSuch) {
+TEST_F(OrdersStore, OrderIsAbandonedOnlyTenMinutesAfterLeaseExpiry) {
   const Claim old = new_claim("old");
   claim(old);
   lapse_leases("11 minutes");
@@ -268,9 +269,9 @@ TEST_F(OrdersStore, OnlyLongAbandonedOrdersAreRejectedAsSuch) {
   EXPECT_EQ(decide_key(find(young)->found).verdict, KeyVerdict::kRetake);
 }
 
-// Random transitions of random orders in random batches: the rows end where the pure function,
-// applied one by one, puts them; the report agrees.
-TEST_F(OrdersStore, TheProjectionInSqlAgreesWithThePureTable) {
+// Projects random batches of transitions and compares the rows and the report with
+// classify_projection().
+TEST_F(OrdersStore, SqlProjectionMatchesClassifyProjection) {
   std::vector<Held> orders;
   for (int at = 0; at < 6; ++at) orders.push_back(submitting());
   std::vector<Projected> model(orders.size(), {State::kSubmitting, 0});
@@ -313,7 +314,7 @@ TEST_F(OrdersStore, TheProjectionInSqlAgreesWithThePureTable) {
   }
 }
 
-TEST_F(OrdersStore, OfOneOrderInABatchTheNewestTransitionCounts) {
+TEST_F(OrdersStore, ProjectionUsesNewestTransitionInBatch) {
   const Held held = submitting();
   const auto report =
       store_->project({{{held.order_id, State::kCompleted, "", 9},
@@ -325,11 +326,11 @@ TEST_F(OrdersStore, OfOneOrderInABatchTheNewestTransitionCounts) {
   EXPECT_EQ(report->applied, 1u);
   EXPECT_EQ(report->unknown, 1u);
   EXPECT_EQ(read(held.order_id).state, State::kCompleted);
-  EXPECT_EQ(read(held.order_id).revision, 4) << "accepted (3) was passed on the way";
+  EXPECT_EQ(read(held.order_id).revision, 4) << "the skipped accepted state counts as revision 3";
 }
 
-// docs/adr/0006: the executor keeps a finished id until the newest accept_before of its row.
-TEST_F(OrdersStore, ATerminalProjectionSaysTheNewestAcceptBefore) {
+// The executor keeps a finished order's id until the row's latest accept_before (docs/adr/0006).
+TEST_F(OrdersStore, TerminalProjectionReportsLatestAcceptBefore) {
   const Held held = submitting();
   const auto accept_before = [&](State state, uint64_t index) {
     const std::vector<Transition> batch = {{held.order_id, state, "", index}};
@@ -338,7 +339,7 @@ TEST_F(OrdersStore, ATerminalProjectionSaysTheNewestAcceptBefore) {
     return report->settled.empty() ? 0 : report->settled[0].accept_before_ms;
   };
   EXPECT_EQ(accept_before(State::kExecuting, 5), 0) << "not terminal";
-  // As the takeover of an approved order does while it is still submitting.
+  // Simulate the takeover of an approved order, which renews accept_before.
   constexpr postgres::Statement kTakenOver{
       "UPDATE orders.orders SET accept_before = accept_before + interval '1 hour' "
       "WHERE order_id = $1"};
@@ -349,7 +350,7 @@ TEST_F(OrdersStore, ATerminalProjectionSaysTheNewestAcceptBefore) {
   EXPECT_EQ(accept_before(State::kFailed, 9), 0) << "illegal: this order must not be retired";
 }
 
-TEST_F(OrdersStore, TheProjectedClockIsJoinedWithTheRowsOwn) {
+TEST_F(OrdersStore, ProjectionMergesVectorClocks) {
   const Held held = submitting();
   causality::VectorClock row, moved;
   ASSERT_TRUE(row.tick("orchestrator-1") && row.tick("orchestrator-1"));
@@ -362,7 +363,7 @@ TEST_F(OrdersStore, TheProjectedClockIsJoinedWithTheRowsOwn) {
   ASSERT_TRUE(clock.has_value());
   EXPECT_EQ(clock->at("orchestrator-1"), 2u);
   EXPECT_EQ(clock->at("executor-1.1"), 1u);
-  // A transition without a clock leaves the row's.
+  // A transition without a clock leaves the row's clock unchanged.
   ASSERT_TRUE(store_->project({{{held.order_id, State::kCompleted, "", 7}}}, deadline()).ok());
   EXPECT_EQ(read(held.order_id).clock, clock->encode());
 }

@@ -17,8 +17,8 @@ using postgres::Statement;
 
 #define LAPSED LEASE_IS_OVER("lease_until")
 
-// $2 is the lease, $3 the new accept_before of an order that was in review. Every accept_before is
-// in the row before a Submit with it is sent (docs/adr/0006).
+// $2 is the lease in ms and $3 the new accept_before for an order that was in review. Every
+// accept_before is stored before a Submit carries it (docs/adr/0006).
 #define TAKE_OVER                                                 \
   "UPDATE orders.orders o SET attempt = o.attempt + 1, "          \
   "lease_until = now() + $2::bigint * interval '1 millisecond', " \
@@ -29,7 +29,7 @@ constexpr Statement kTakeOver{
     TAKE_OVER
     "WHERE order_id = $1 AND state = 'submitting' AND attempt = $4 AND " LAPSED TAKEN_OVER};
 
-// Each of the two reads only its end of the index, which an OR would read whole.
+// Used once for each end of the lease index. A single query with OR would scan the whole index.
 #define OLDEST_SUBMITTING(lease)                                                   \
   "ARRAY(SELECT order_id FROM orders.orders WHERE state = 'submitting' AND " lease \
   " ORDER BY lease_until LIMIT $1 FOR UPDATE SKIP LOCKED)"
@@ -39,20 +39,21 @@ constexpr Statement kTakeOverLapsed{
     "WHERE order_id = ANY((" OLDEST_SUBMITTING("lease_until <= now()") " || " OLDEST_SUBMITTING(
         LEASE_IS_STRANDED("lease_until")) ")[1:$1::bigint]) " TAKEN_OVER};
 
-// What a clock that was set back has stranded counts as left from now on.
+// Leases left in the future by a backward clock jump are reset to expire now, which starts their
+// ten minutes.
 constexpr Statement kRejectAbandoned{
     "WITH stranded AS (UPDATE orders.orders SET lease_until = now() "
     " WHERE state = 'received' AND " LEASE_IS_STRANDED("lease_until") "), "
     "abandoned AS (SELECT order_id FROM orders.orders WHERE state = 'received' "
     " AND lease_until <= now() - interval '10 minutes' "
     " ORDER BY lease_until LIMIT $1 FOR UPDATE SKIP LOCKED), "
-    "moved AS (UPDATE orders.orders o SET state = 'rejected', reason = 'abandoned', "
+    "updated AS (UPDATE orders.orders o SET state = 'rejected', reason = 'abandoned', "
     " revision = revision + 1, updated_at = now() "
     " WHERE o.order_id = ANY(ARRAY(SELECT order_id FROM abandoned)) "
     " RETURNING o.order_id, o.attempt, o.clock), "
     "pending AS (INSERT INTO orders.cleanup_pending (order_id, checked_attempt, instances, clock) "
-    " SELECT order_id, attempt, '{}', clock FROM moved ON CONFLICT DO NOTHING) "
-    "SELECT pg_notify('order_moved', order_id) FROM moved"};
+    " SELECT order_id, attempt, '{}', clock FROM updated ON CONFLICT DO NOTHING) "
+    "SELECT pg_notify('order_moved', order_id) FROM updated"};
 
 }  // namespace
 

@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::array<std::string_view, 3> kAskNames = {"Prepare", "Commit", "Abort"};
 constexpr std::array<std::string_view, kAnswers.size()> kAnswerNames = {
-    "prepared", "refused", "committed", "aborted", "stale_fence", "contradiction", "pending"};
+    "prepared", "refused", "committed", "aborted", "stale_fence", "protocol_violation", "pending"};
 
 }  // namespace
 
@@ -24,18 +24,19 @@ std::string_view name_of(Answer answer) {
 
 absl::Status check_call(uint64_t fence, const std::vector<std::string_view>& order_ids) {
   if (order_ids.size() > kBatchOrdersMax) {
-    return absl::InvalidArgumentError(absl::StrCat("at most ", kBatchOrdersMax, " orders a call"));
+    return absl::InvalidArgumentError(
+        absl::StrCat("too many orders; send at most ", kBatchOrdersMax, " per call"));
   }
   if (fence == 0 || fence > static_cast<uint64_t>(std::numeric_limits<int64_t>::max())) {
-    return absl::InvalidArgumentError("the fence is not a leader's term");
+    return absl::InvalidArgumentError("fence is out of range; send the leader's Raft term");
   }
   std::set<std::string_view> seen;
   for (const std::string_view order_id : order_ids) {
     if (!base::parse_order_id(order_id)) {
-      return absl::InvalidArgumentError("an order id is not well formed");
+      return absl::InvalidArgumentError("the call contains a malformed order id");
     }
     if (!seen.insert(order_id).second) {
-      return absl::InvalidArgumentError("order twice in a call: " + std::string(order_id));
+      return absl::InvalidArgumentError("duplicate order id in the call: " + std::string(order_id));
     }
   }
   return absl::OkStatus();

@@ -9,42 +9,47 @@
 #include "absl/status/status.h"
 #include "causality/recorder.h"
 
-// What inventory and payment have in common: both take part in the execution of an order, and its
-// coordinator asks both in the same way (docs/protocol.md P1 to P5). Pure.
+// Request and result types shared by the two-phase commit participants, inventory and payment
+// (docs/protocol.md P1 to P5). Performs no I/O.
 namespace bookstore::participant {
 
-inline constexpr size_t kBatchOrdersMax = 32;  // of one call
+inline constexpr size_t kBatchOrdersMax = 32;  // Maximum number of orders in one call.
 
-// What the coordinator asks of an order.
+// The two-phase commit request that the coordinator sends for an order.
 enum class Ask { kPrepare, kCommit, kAbort };
+// A participant's result for one order.
 enum class Answer {
-  kPrepared,
-  kRefused,
+  kPrepared,  // Votes to commit.
+  kRefused,  // Votes to abort.
   kCommitted,
   kAborted,
-  kStaleFence,
-  kContradiction,
-  kPending  // somebody else has not answered (payment's provider): ask again
+  kStaleFence,  // The fencing token is outdated; the call had no effect.
+  kContradiction,  // The request cannot be carried out in the order's state.
+  kPending  // The payment provider has not responded yet; retry the call.
 };
 inline constexpr std::array kAnswers = {
     Answer::kPrepared,   Answer::kRefused,       Answer::kCommitted, Answer::kAborted,
     Answer::kStaleFence, Answer::kContradiction, Answer::kPending};
 
+// Return the names used in logs, metric labels and vector clock events.
 std::string_view name_of(Ask ask);
 std::string_view name_of(Answer answer);
 
+// The result for one order of a batch.
 struct OrderAnswer {
   std::string order_id;
   Answer answer = Answer::kContradiction;
+  // Reason code of a vote to abort or of a protocol violation.
   std::string reason;
-  // After the reply's send event. Without a row (stale fence, unknown order) nothing is recorded:
-  // the clock is empty and there are no events.
+  // The order's vector clock after the reply's send event, and the events that this call recorded.
+  // Both are empty if the call did not write the order's row (stale fencing token, unknown order).
   causality::VectorClock clock;
   std::vector<causality::Event> events;
 };
 
-// InvalidArgument for what no coordinator sends: a fence that is no term, too many orders, one that
-// is named twice or has no id. What the orders say is each participant's to judge.
+// Validates the parts of a call that all participants share. Returns INVALID_ARGUMENT if there are
+// more than kBatchOrdersMax orders, if the fencing token `fence` is not in [1, 2^63), or if an
+// order id is malformed or repeated. Each participant validates the contents of the orders itself.
 absl::Status check_call(uint64_t fence, const std::vector<std::string_view>& order_ids);
 
 }  // namespace bookstore::participant

@@ -21,11 +21,11 @@ wire::ParticipantState to_wire(Answer answer) {
     case Answer::kStaleFence:
       return wire::PARTICIPANT_STATE_STALE_FENCE;
     case Answer::kContradiction:
-      return wire::PARTICIPANT_STATE_CONTRADICTION;
+      return wire::PARTICIPANT_STATE_PROTOCOL_VIOLATION;
     case Answer::kPending:
       return wire::PARTICIPANT_STATE_PENDING;
   }
-  BOOKSTORE_CHECK(false, "no such answer");
+  BOOKSTORE_CHECK(false, "invalid participant result code");
 }
 
 }  // namespace
@@ -33,8 +33,8 @@ wire::ParticipantState to_wire(Answer answer) {
 Answers::Answers(telemetry::Registry& metrics, std::string_view name, Ask ask) : ask_(ask) {
   for (const Answer answer : kAnswers) {
     counters_[answer] = &metrics.counter(
-        "bookstore_" + std::string(name) + "_answers_total", "Answers to the coordinator, by order",
-        {{"ask", std::string(name_of(ask))}, {"answer", std::string(name_of(answer))}});
+        "bookstore_" + std::string(name) + "_results_total", "Per-order results returned to the two-phase commit coordinator",
+        {{"method", std::string(name_of(ask))}, {"result", std::string(name_of(answer))}});
   }
 }
 
@@ -54,9 +54,9 @@ wire::ParticipantReply Answers::write(const std::vector<OrderAnswer>& answers) c
       out.set_text(event.text);
     }
     if (answer.answer != Answer::kContradiction) continue;
-    telemetry::log(telemetry::Level::kWarning, "contradiction",
+    telemetry::log(telemetry::Level::kWarning, "protocol_violation",
                    {{"order_id", answer.order_id},
-                    {"ask", std::string(name_of(ask_))},
+                    {"method", std::string(name_of(ask_))},
                     {"reason", answer.reason}});
   }
   return reply;

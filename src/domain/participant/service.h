@@ -15,10 +15,13 @@
 
 namespace bookstore::participant {
 
-// Answers on their way to the coordinator: counted, and a line for each that should never be.
+// gRPC glue shared by the inventory and payment services.
+
+// Converts the results of one RPC method to its reply. Counts every result in
+// bookstore_<name>_results_total and logs a warning for each protocol violation. Thread-safe.
 class Answers {
  public:
-  // `name`: inventory or payment.
+  // `name` is "inventory" or "payment". `metrics` must outlive the writer.
   Answers(telemetry::Registry& metrics, std::string_view name, Ask ask);
   contracts::common::ParticipantReply write(const std::vector<OrderAnswer>& answers) const;
 
@@ -27,9 +30,12 @@ class Answers {
   std::map<Answer, telemetry::Counter*> counters_;
 };
 
-// One method of a participant. OrderCall has `order_id` and `clock`; `fill(from, to)` reads the
-// rest of an order; `call(ask, fence, orders, deadline)` answers all of them. Both outlive the
-// server's last call.
+// Registers the handler of one participant method (Prepare, Commit or Abort) with `server`.
+//
+// The handler decodes each order into an OrderCall, which must have the fields `order_id` and
+// `clock`, and calls `fill(from, to)` for the remaining fields. `call(phase, fence, orders,
+// deadline)` then executes the batch. A malformed vector clock fails the whole call with
+// INVALID_ARGUMENT. Everything that `fill` and `call` refer to must outlive the server's last call.
 template <class OrderCall, class M, class Fill, class Call>
 void add_method(rpc::Server& server, Answers answers, const M& method, Ask ask, Fill fill,
                 Call call) {
@@ -41,7 +47,7 @@ void add_method(rpc::Server& server, Answers answers, const M& method, Ask ask, 
                   for (const auto& from : request.orders()) {
                     const auto clock = causality::VectorClock::decode(from.clock());
                     if (!clock)
-                      return absl::InvalidArgumentError("an order's clock is not readable");
+                      return absl::InvalidArgumentError("an order has a malformed vector clock");
                     OrderCall& order = orders.emplace_back();
                     order.order_id = from.order_id();
                     order.clock = *clock;

@@ -63,7 +63,7 @@ uint64_t ByteReader::varint() {
   uint64_t value = 0;
   for (int shift = 0; shift < 64; shift += 7) {
     const uint8_t byte = u8();
-    if (shift == 63 && byte > 1) ok_ = false;  // would not fit 64 bits
+    if (shift == 63 && byte > 1) ok_ = false;  // The value overflows 64 bits.
     value |= static_cast<uint64_t>(byte & 0x7f) << shift;
     if (!ok_ || byte < 0x80) return ok_ ? value : 0;
   }

@@ -6,9 +6,10 @@
 
 namespace bookstore::base {
 
-// The byte format of everything we store or hash ourselves (log entries, snapshots, clocks):
-// fixed-width integers are little-endian, varints are LEB128, strings are varint length + bytes.
-// Protobuf is not used there because its encoding is not canonical.
+// Encodes values in the binary format of log entries, snapshots and clocks. Fixed-width integers
+// are little-endian, varints are LEB128, and a string is a varint length followed by its bytes.
+// Protobuf is not used for data that is stored or hashed because its encoding is not canonical. Not
+// thread-safe.
 class ByteWriter {
  public:
   void u8(uint8_t value) { bytes_.push_back(static_cast<char>(value)); }
@@ -16,17 +17,20 @@ class ByteWriter {
   void u64(uint64_t value);
   void varint(uint64_t value);
   void string(std::string_view value);
+  // Appends `value` without a length prefix.
   void raw(std::string_view value) { bytes_.append(value); }
 
   const std::string& bytes() const { return bytes_; }
+  // Moves the encoded bytes out of the writer.
   std::string take() { return std::move(bytes_); }
 
  private:
   std::string bytes_;
 };
 
-// Reads what ByteWriter wrote. Damage is never undefined behaviour: after the first impossible
-// read ok() is false for good and every read gives zero or empty. Does not own the bytes.
+// Decodes the output of ByteWriter. Safe on corrupt input: after the first failed read, ok() stays
+// false and every read returns zero or an empty string. The input must outlive the reader. Not
+// thread-safe.
 class ByteReader {
  public:
   explicit ByteReader(std::string_view bytes) : bytes_(bytes) {}
@@ -36,10 +40,11 @@ class ByteReader {
   uint64_t u64();
   uint64_t varint();
   std::string string();
+  // Returns a view of the next `size` bytes of the input.
   std::string_view raw(size_t size);
 
   bool ok() const { return ok_; }
-  // True when everything was read and nothing failed.
+  // Returns true if all input was consumed without an error.
   bool finished() const { return ok_ && bytes_.empty(); }
   size_t remaining() const { return bytes_.size(); }
 
@@ -50,9 +55,11 @@ class ByteReader {
   bool ok_ = true;
 };
 
-// XXH3-64 (https://xxhash.com) of the bytes, chained by `seed`.
+// Returns the non-cryptographic XXH3-64 hash (https://xxhash.com) of `bytes`. To chain hashes, pass
+// the previous one as `seed`.
 uint64_t hash64(std::string_view bytes, uint64_t seed = 0);
 
+// Returns two lowercase hex digits per byte.
 std::string to_hex(std::string_view bytes);
 
 }  // namespace bookstore::base

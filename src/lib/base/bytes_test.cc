@@ -7,7 +7,7 @@
 namespace bookstore::base {
 namespace {
 
-TEST(Bytes, WhatIsWrittenIsRead) {
+TEST(Bytes, ValuesRoundTrip) {
   SeededRandom random(7);
   for (int round = 0; round < 1000; ++round) {
     const uint64_t value = random.next() >> random.below(64);
@@ -26,7 +26,7 @@ TEST(Bytes, WhatIsWrittenIsRead) {
   }
 }
 
-TEST(Bytes, EveryTruncationIsNoticed) {
+TEST(Bytes, ReaderDetectsEveryTruncation) {
   ByteWriter writer;
   writer.varint(300);
   writer.string("hello");
@@ -40,14 +40,14 @@ TEST(Bytes, EveryTruncationIsNoticed) {
   }
 }
 
-TEST(Bytes, AVarintBeyond64BitsIsRefused) {
+TEST(Bytes, ReaderRejectsVarintAbove64Bits) {
   ByteReader reader("\xff\xff\xff\xff\xff\xff\xff\xff\xff\x02");
   EXPECT_EQ(reader.varint(), 0u);
   EXPECT_FALSE(reader.ok());
 }
 
-TEST(Bytes, TheHashIsTheSeededXxh3OfEveryMachine) {
-  EXPECT_EQ(hash64(""), 0x2d06800538d394c2u);  // XXH3_64bits("") as published with xxHash 0.8
+TEST(Bytes, Hash64IsSeededXxh3) {
+  EXPECT_EQ(hash64(""), 0x2d06800538d394c2u);  // Published value for xxHash 0.8.
   EXPECT_NE(hash64("a", 1), hash64("a", 2));
 }
 

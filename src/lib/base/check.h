@@ -4,10 +4,11 @@
 
 #include "absl/strings/str_cat.h"
 
-// BOOKSTORE_CHECK(condition, context...) stops the process when our own code is wrong.
-// It is never used for what a client, a disk or a network may do: those are values or absl::Status.
-// The context is what the reader of a crash report needs: the values, not the rule.
-// Always on, in release too: a wrong order is worse than a restarted process.
+// BOOKSTORE_CHECK(condition, context...) aborts the process if `condition` is false. Use it only
+// for programming errors; report client, disk and network failures with a return value or
+// absl::Status. The context arguments are concatenated into the crash message and should contain
+// the offending values. Checks are also enabled in release builds, because a process restart is
+// less harmful than a corrupt order.
 #define BOOKSTORE_CHECK(condition, ...)                                               \
   do {                                                                                \
     if (!(condition)) [[unlikely]]                                                    \
@@ -17,6 +18,7 @@
 
 namespace bookstore::base {
 
+// Prints the failure to stderr and aborts. Called only by BOOKSTORE_CHECK.
 [[noreturn]] void check_failed(const char* file, int line, const char* condition,
                                const std::string& context);
 

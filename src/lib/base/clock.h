@@ -5,13 +5,14 @@
 
 namespace bookstore::base {
 
-// A duration and two kinds of instant, all in milliseconds; the unit is in every name.
-// Wall time says when (UTC, may jump); steady time measures (never jumps, per process).
+// Durations and time points in milliseconds. Wall time is UTC and can jump, so it is used for
+// timestamps. Steady time is monotonic and local to a process, so it is used to measure intervals.
 using DurationMs = int64_t;
-using WallMs = int64_t;    // milliseconds since 1970-01-01T00:00:00Z
-using SteadyMs = int64_t;  // milliseconds since an arbitrary start
+using WallMs = int64_t;  // Milliseconds since 1970-01-01T00:00:00Z.
+using SteadyMs = int64_t;  // Milliseconds since an arbitrary origin.
 
-// Passed in wherever time matters, so that tests and the simulator own it. Any thread.
+// Source of the current time. It is injected so that tests and the simulator can control time.
+// Implementations are thread-safe.
 class Clock {
  public:
   virtual ~Clock() = default;
@@ -19,16 +20,17 @@ class Clock {
   virtual SteadyMs steady_ms() const = 0;
 };
 
+// The production clock, backed by std::chrono::system_clock and std::chrono::steady_clock.
 class SystemClock final : public Clock {
  public:
   WallMs wall_ms() const override;
   SteadyMs steady_ms() const override;
 };
 
-// RFC 3339 in UTC with milliseconds: 2026-11-22T14:05:09.123Z.
+// Formats a time as RFC 3339 in UTC with milliseconds, such as "2026-11-22T14:05:09.123Z".
 std::string format_rfc3339(WallMs time_ms);
 
-// Calendar fields in UTC of an instant.
+// A calendar date and time of day in UTC.
 struct CivilTime {
   int year;
   int month;  // 1..12
@@ -37,8 +39,9 @@ struct CivilTime {
   int minute;
   int second;
 };
+// Converts a wall time to calendar fields, dropping the milliseconds.
 CivilTime civil_from_wall(WallMs time_ms);
-// The inverse; fields must be in range. No leap seconds.
+// Converts calendar fields, which must be in range, to a wall time. Ignores leap seconds.
 WallMs wall_from_civil(const CivilTime& civil);
 
 }  // namespace bookstore::base

@@ -78,7 +78,7 @@ bool CrashSwitch::due(CrashPoint point, size_t& number) {
     passed_.clear();
   }
   const auto plan = parse_crash_plan(plan_);
-  BOOKSTORE_CHECK(plan.has_value(), "not a plan of crash points: ", plan_);
+  BOOKSTORE_CHECK(plan.has_value(), "invalid crash plan: ", plan_);
   for (number = 1; number <= plan->size(); ++number) {
     if (std::filesystem::exists(fired_file(folder_, number))) continue;
     const ArmedPoint& armed = (*plan)[number - 1];
@@ -95,12 +95,12 @@ void CrashSwitch::pass(CrashPoint point) {
 }
 
 #ifdef BOOKSTORE_CRASH_POINTS
-void pass_crash_point(CrashPoint point) {
-  static CrashSwitch* const chosen = [] {
+void hit_crash_point(CrashPoint point) {
+  static CrashSwitch* const injector = [] {
     const char* folder = std::getenv("BOOKSTORE_CRASH_FOLDER");
     return folder == nullptr ? nullptr : new CrashSwitch(folder);
   }();
-  if (chosen != nullptr) chosen->pass(point);
+  if (injector != nullptr) injector->pass(point);
 }
 #endif
 

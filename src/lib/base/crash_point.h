@@ -10,20 +10,21 @@
 
 #include "base/durable_writes.h"
 
-// Places where a test may end this process as kill -9 would: directly before and directly after
-// each durable write (docs/adr/0010-crash-points.md).
+// Crash injection. A crash point lets a test kill the process with SIGKILL immediately before or
+// after a durable write (docs/adr/0010-crash-points.md):
+//
 //   BOOKSTORE_CRASH_BEFORE(kClaim);
-//   … the write …; only when it succeeded:
+//   ... perform the write, and return if it fails ...
 //   BOOKSTORE_CRASH_AFTER(kClaim);
-// A name that is not in durable_writes.h does not compile. Without the build option
-// BOOKSTORE_CRASH_POINTS, which a release build refuses, nothing is left of them.
-// Where one place makes several of the writes, the argument is an expression:
-//   BOOKSTORE_CRASH_BEFORE_ONE(write_of(ask));
+//
+// The argument must be listed in durable_writes.h. The _ONE variants take a DurableWrite
+// expression, for code that performs one of several writes. The macros generate no code unless the
+// build option BOOKSTORE_CRASH_POINTS is set, which release builds reject.
 #ifdef BOOKSTORE_CRASH_POINTS
 #define BOOKSTORE_CRASH_BEFORE_ONE(write) \
-  ::bookstore::base::pass_crash_point({write, ::bookstore::base::CrashSide::kBefore})
+  ::bookstore::base::hit_crash_point({write, ::bookstore::base::CrashSide::kBefore})
 #define BOOKSTORE_CRASH_AFTER_ONE(write) \
-  ::bookstore::base::pass_crash_point({write, ::bookstore::base::CrashSide::kAfter})
+  ::bookstore::base::hit_crash_point({write, ::bookstore::base::CrashSide::kAfter})
 #else
 #define BOOKSTORE_CRASH_BEFORE_ONE(write) \
   do {                                    \
@@ -40,53 +41,60 @@ namespace bookstore::base {
 
 enum class CrashSide : uint8_t { kBefore, kAfter };
 
+// The position immediately before or after one durable write.
 struct CrashPoint {
   DurableWrite write;
   CrashSide side;
   friend bool operator==(const CrashPoint&, const CrashPoint&) = default;
 };
 
-// "claim.before"
+// Returns the name of a crash point, such as "claim.before".
 std::string name_of(CrashPoint point);
+// Returns the crash point with the given name, or nullopt if there is none.
 std::optional<CrashPoint> crash_point_named(std::string_view name);
-// Each write of the registry, before and after.
+// Returns both crash points of every durable write.
 std::vector<CrashPoint> all_crash_points();
 
-// At the `passing`-th passing, counted in each process from when it first sees the plan.
+// One step of a crash plan: crash when `point` is reached for the `hit_count`-th time. Each process
+// counts separately, starting when it first reads the plan.
 struct ArmedPoint {
   CrashPoint point;
   int passing = 1;
 };
-// A plan is a text of one "point[:passing]" a line; lines that start with # are names for people
-// (and make two plans different). Nothing when a line is neither.
+// Parses a crash plan, which has one "point[:hit_count]" per line. Empty lines and lines that start
+// with '#' are skipped, but changing a comment still resets the hit counts. Returns nullopt if a
+// line is malformed.
 std::optional<std::vector<ArmedPoint>> parse_crash_plan(std::string_view text);
 
-// What a process and a test share: a folder with the file `plan`. Its points are armed one after
-// the other; whoever passes the armed one makes the file `fired-N` (O_EXCL, synced) for the N-th
-// of the plan, and dies. So each fires once, in one process, however often that is started again.
-// Any thread.
+// Executes the crash plan that a test writes to the file `plan` in a shared folder. The steps are
+// armed one at a time, in order. The process that triggers step N creates the file `fired-N`
+// exclusively and durably, then kills itself. Each step therefore fires exactly once, across all
+// processes and restarts. Thread-safe.
 class CrashSwitch {
  public:
   explicit CrashSwitch(std::filesystem::path folder) : folder_(std::move(folder)) {}
 
-  // Does not return when it was armed.
+  // Records that `point` was reached. Does not return if this triggers the armed step.
   void pass(CrashPoint point);
 
   static std::filesystem::path plan_file(const std::filesystem::path& folder);
   static std::filesystem::path fired_file(const std::filesystem::path& folder, size_t number);
 
  private:
+  // Counts a hit and returns true if it triggers the armed step, whose 1-based index is stored in
+  // `number`.
   bool due(CrashPoint point, size_t& number);
 
   const std::filesystem::path folder_;
-  std::mutex mutex_;              // guards what follows
-  std::string plan_;              // as last read
-  std::map<size_t, int> passed_;  // number in the plan → passings seen
+  std::mutex mutex_;  // Guards the members below.
+  std::string plan_;  // The plan text as last read.
+  std::map<size_t, int> passed_;  // Hits so far, by step number.
 };
 
 #ifdef BOOKSTORE_CRASH_POINTS
-// Of this process: its folder is BOOKSTORE_CRASH_FOLDER; without one nothing is ever armed.
-void pass_crash_point(CrashPoint point);
+// Calls hit() on the process-wide CrashInjector, whose folder is given by the environment variable
+// BOOKSTORE_CRASH_FOLDER. Does nothing if the variable is not set.
+void hit_crash_point(CrashPoint point);
 #endif
 
 }  // namespace bookstore::base

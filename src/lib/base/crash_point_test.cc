@@ -31,7 +31,7 @@ class CrashSwitchTest : public ::testing::Test {
   std::filesystem::path folder_;
 };
 
-TEST(CrashPoints, EachNameIsOnePoint) {
+TEST(CrashPoints, NamesAreUniqueAndRoundTrip) {
   std::set<std::string> names;
   for (const CrashPoint point : all_crash_points()) {
     EXPECT_TRUE(names.insert(name_of(point)).second) << name_of(point);
@@ -43,17 +43,17 @@ TEST(CrashPoints, EachNameIsOnePoint) {
 }
 
 #ifndef BOOKSTORE_CRASH_POINTS
-TEST(CrashPoints, LeaveNothingInABuildWithoutThem) {
+TEST(CrashPoints, MacrosAreNoOpsWhenDisabled) {
   constexpr auto pass = [] {
     BOOKSTORE_CRASH_BEFORE(kClaim);
     BOOKSTORE_CRASH_AFTER(kClaim);
     return true;
   };
-  static_assert(pass(), "what a constant expression may contain kills no process");
+  static_assert(pass(), "disabled crash points must be valid in a constant expression");
 }
 #endif
 
-TEST(CrashPoints, APlanWithAMistakeIsNoPlan) {
+TEST(CrashPoints, ParsesValidPlanAndRejectsMalformedLines) {
   const auto plan = parse_crash_plan("# case 7\nclaim.before\nvault.after:3\n");
   ASSERT_TRUE(plan.has_value());
   ASSERT_EQ(plan->size(), 2u);
@@ -63,9 +63,9 @@ TEST(CrashPoints, APlanWithAMistakeIsNoPlan) {
     EXPECT_FALSE(parse_crash_plan(wrong).has_value()) << wrong;
 }
 
-TEST_F(CrashSwitchTest, NothingArmedNothingDies) {
+TEST_F(CrashSwitchTest, UnarmedPointDoesNotCrash) {
   CrashSwitch crash(folder_);
-  crash.pass(kClaimBefore);  // no plan at all
+  crash.pass(kClaimBefore);  // The plan file does not exist yet.
   plan("# nothing\n");
   crash.pass(kClaimBefore);
   plan("vault.after\n");
@@ -73,14 +73,14 @@ TEST_F(CrashSwitchTest, NothingArmedNothingDies) {
   EXPECT_FALSE(fired(1));
 }
 
-TEST_F(CrashSwitchTest, TheArmedPointDiesOnceHoweverOftenTheProcessIsStartedAgain) {
+TEST_F(CrashSwitchTest, ArmedPointFiresOnceAcrossRestarts) {
   plan("claim.before\n");
   EXPECT_EXIT(CrashSwitch(folder_).pass(kClaimBefore), ::testing::KilledBySignal(SIGKILL), "");
   EXPECT_TRUE(fired(1));
   CrashSwitch(folder_).pass(kClaimBefore);
 }
 
-TEST_F(CrashSwitchTest, ItDiesAtThePassingThatWasAskedFor) {
+TEST_F(CrashSwitchTest, FiresAtConfiguredHitCount) {
   plan("claim.before:3\n");
   CrashSwitch crash(folder_);
   crash.pass(kClaimBefore);
@@ -90,17 +90,17 @@ TEST_F(CrashSwitchTest, ItDiesAtThePassingThatWasAskedFor) {
   EXPECT_EXIT(crash.pass(kClaimBefore), ::testing::KilledBySignal(SIGKILL), "");
 }
 
-TEST_F(CrashSwitchTest, APlanIsFollowedInItsOrder) {
+TEST_F(CrashSwitchTest, StepsFireInPlanOrder) {
   plan("claim.after\nvault.after\n");
   CrashSwitch crash(folder_);
-  crash.pass(kVaultAfter);  // not its turn yet
+  crash.pass(kVaultAfter);  // The second step is not armed yet.
   EXPECT_EXIT(crash.pass(kClaimAfter), ::testing::KilledBySignal(SIGKILL), "");
   EXPECT_EXIT(crash.pass(kVaultAfter), ::testing::KilledBySignal(SIGKILL), "");
   crash.pass(kClaimAfter);
   crash.pass(kVaultAfter);
 }
 
-TEST_F(CrashSwitchTest, ANewPlanCountsFromTheBeginning) {
+TEST_F(CrashSwitchTest, NewPlanResetsHitCounts) {
   plan("# first\nclaim.before:2\n");
   CrashSwitch crash(folder_);
   crash.pass(kClaimBefore);

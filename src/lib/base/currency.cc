@@ -3,8 +3,8 @@
 namespace bookstore::base {
 namespace {
 
-// ISO 4217 by decimals: codes and minor units of the maintenance agency's list one (SIX, 2025),
-// less metals, funds and units of account, and less what was withdrawn since (BGN, 2026).
+// Currency codes by number of decimal places, from ISO 4217 List One (SIX, 2025). Metals, funds,
+// units of account and currencies withdrawn since then (BGN, 2026) are excluded.
 // web/tables/make_tables.py parses these lists by name to generate the table for the web pages.
 constexpr std::string_view kNone =
     "BIF CLP DJF GNF ISK JPY KMF KRW PYG RWF UGX VND VUV XAF XOF XPF";

@@ -5,8 +5,8 @@
 
 namespace bookstore::base {
 
-// How many decimals the money of an ISO 4217 code has: EUR 2, JPY 0, KWD 3. Empty: no money that
-// anybody is paid in has this code. Three capitals.
+// Returns the number of decimal places of an uppercase ISO 4217 currency code: 2 for EUR, 0 for
+// JPY, 3 for KWD. Returns nullopt if `code` is not a currency in circulation.
 std::optional<int> currency_decimals(std::string_view code);
 
 }  // namespace bookstore::base

@@ -5,7 +5,7 @@
 namespace bookstore::base {
 namespace {
 
-TEST(Currency, KnowsWhatPeopleArePaidInAndItsDecimals) {
+TEST(Currency, ReturnsDecimalsOnlyForCirculatingCurrencies) {
   EXPECT_EQ(currency_decimals("EUR"), 2);
   EXPECT_EQ(currency_decimals("HUF"), 2);
   EXPECT_EQ(currency_decimals("ISK"), 0);

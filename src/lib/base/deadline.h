@@ -7,8 +7,8 @@
 
 namespace bookstore::base {
 
-// A point on the steady clock by which work must have ended. Copyable value.
-// Every call that waits takes one; a child's deadline is min(own budget, parent's).
+// A point on the steady clock by which an operation must finish. Blocking calls take a Deadline,
+// and a nested call derives its own with at_most(). Immutable value type.
 class Deadline {
  public:
   static Deadline after(const Clock& clock, DurationMs duration_ms) {
@@ -16,11 +16,12 @@ class Deadline {
   }
   static Deadline at(SteadyMs steady_ms) { return Deadline(steady_ms); }
 
+  // Returns the time left, or 0 if the deadline has passed.
   DurationMs remaining_ms(const Clock& clock) const {
     return std::max<DurationMs>(0, steady_ms_ - clock.steady_ms());
   }
   bool passed(const Clock& clock) const { return clock.steady_ms() >= steady_ms_; }
-  // The earlier of this deadline and `duration_ms` from now.
+  // Returns the earlier of this deadline and `duration_ms` from now.
   Deadline at_most(const Clock& clock, DurationMs duration_ms) const {
     return Deadline(std::min(steady_ms_, clock.steady_ms() + duration_ms));
   }

@@ -5,66 +5,68 @@
 #include <cstdint>
 #include <string_view>
 
-// Every durable write of an order's life: what a crash directly before or after it must not be able
-// to break. The one list: the code names its crash points here (crash_point.h), the suite
-// `crash-points` dies at each of them, and docs/failure-model.md says what must hold then.
-//   X(enumerator, name, process that writes, what is durable afterwards)
+// The list of all durable writes in an order's lifecycle. The system must tolerate a crash
+// immediately before or after each of them. The crash point macros (crash_point.h) refer to these
+// entries, the `crash-points` test suite crashes at each one, and docs/failure-model.md states the
+// invariants that must hold afterwards.
+//   X(enumerator, name, writing process, description of the data written)
 #define BOOKSTORE_DURABLE_WRITES(X)                                                               \
-  X(kClaim, "claim", "orchestrator", "the order's row, its lines and its key")                    \
-  X(kRetake, "retake", "orchestrator", "a lapsed order's next attempt, its lease")                \
-  X(kOutcome, "outcome", "orchestrator", "verdicts, the bytes of the answer and of the Submit")   \
-  X(kHandOver, "hand_over", "orchestrator", "a new order, with the key of one that sold nothing") \
-  X(kGiveUp, "give_up", "orchestrator", "rejected: no executor took it")                          \
-  X(kReview, "review", "orchestrator", "an order in review is approved or declined")              \
-  X(kTakeOver, "take_over", "orchestrator", "a submitting order's next attempt, its lease")       \
+  X(kClaim, "claim", "orchestrator", "order row, order lines and idempotency key")                    \
+  X(kRetake, "retake", "orchestrator", "new attempt and lease of a lapsed order")                \
+  X(kOutcome, "outcome", "orchestrator", "verdicts, stored response and Submit request")   \
+  X(kKeyTransfer, "key_transfer", "orchestrator", "key moved from an unsold order to a new one") \
+  X(kGiveUp, "give_up", "orchestrator", "order rejected, as no executor accepted it")                          \
+  X(kReview, "review", "orchestrator", "manual review decision")              \
+  X(kTakeOver, "take_over", "orchestrator", "new attempt and lease of a submitting order")       \
   X(kSubmit, "submit", "orchestrator",                                                            \
-    "nothing here: the call that makes the order the executor's")                                 \
-  X(kAccept, "accept", "orchestrator", "the row says accepted")                                   \
-  X(kCleanUpClaim, "clean_up_claim", "orchestrator", "whose it is to clean up at the checkers")   \
-  X(kFinalClock, "final_clock", "orchestrator", "the sealed checkers' clocks and events")         \
-  X(kCleanedUp, "cleaned_up", "orchestrator", "no checker remembers the order")                   \
-  X(kVault, "vault", "payment", "the sealed card under its token")                                \
-  X(kVaultSweep, "vault_sweep", "payment", "the card of an order that ended is gone")             \
+    "no local write; the RPC that transfers the order to the executor")                                 \
+  X(kAccept, "accept", "orchestrator", "order row in state accepted")                                   \
+  X(kCleanUpClaim, "clean_up_claim", "orchestrator", "claim on the order's checker clean-up")   \
+  X(kFinalClock, "final_clock", "orchestrator", "final clocks and events of the checkers")         \
+  X(kCleanedUp, "cleaned_up", "orchestrator", "completion of the checker clean-up")                   \
+  X(kVault, "vault", "payment", "vault row of a tokenised card")                                \
+  X(kVaultSweep, "vault_sweep", "payment", "deletion of a finished order's vault row")             \
   X(kAuthoriseIntent, "authorise_intent", "payment", "row preparing, intent to authorise")        \
-  X(kAuthorise, "authorise", "payment", "the provider's own authorisation")                       \
-  X(kAuthorised, "authorised", "payment", "row prepared or refused, as the provider said")        \
+  X(kAuthorise, "authorise", "payment", "authorisation at the provider")                       \
+  X(kAuthorised, "authorised", "payment", "row prepared or refused, per the provider")        \
   X(kCaptureIntent, "capture_intent", "payment", "row committing, intent to capture")             \
-  X(kCapture, "capture", "payment", "the provider's own capture")                                 \
+  X(kCapture, "capture", "payment", "capture at the provider")                                 \
   X(kCaptured, "captured", "payment", "row committed or capture_refused")                         \
   X(kVoidIntent, "void_intent", "payment", "row aborting, intents to cancel and void")            \
-  X(kCancel, "cancel", "payment", "the provider's closed key")                                    \
-  X(kVoid, "void", "payment", "the provider's own void")                                          \
+  X(kCancel, "cancel", "payment", "key closed at the provider")                                    \
+  X(kVoid, "void", "payment", "void at the provider")                                          \
   X(kVoided, "voided", "payment", "row aborted")                                                  \
-  X(kHold, "hold", "inventory", "stock held, or the refusal")                                     \
+  X(kHold, "hold", "inventory", "stock held, or the rejection")                                     \
   X(kConsume, "consume", "inventory", "held stock sold")                                          \
-  X(kRelease, "release", "inventory", "held stock free again")                                    \
-  X(kSubmitEntry, "submit_entry", "executor", "the order, in the log")                            \
-  X(kBeginEntry, "begin_entry", "executor", "that participants may be asked")                     \
-  X(kDecideEntry, "decide_entry", "executor", "COMMIT or ABORT")                                  \
-  X(kFinishEntry, "finish_entry", "executor", "every participant has acknowledged")               \
-  X(kParkEntry, "park_entry", "executor", "an order waits for an operator")                       \
-  X(kResumeEntry, "resume_entry", "executor", "an operator lets a parked order go on")            \
-  X(kFailEntry, "fail_entry", "executor", "an operator gives a parked order up")                  \
-  X(kRetireEntry, "retire_entry", "executor", "the terminal row is durable, the order may go")    \
-  X(kTimeEntry, "time_entry", "executor", "replicated time")                                      \
-  X(kLeadEntry, "lead_entry", "executor", "a new leader's term")                                  \
-  X(kProjection, "projection", "executor", "transitions, in the orders' rows")
+  X(kRelease, "release", "inventory", "held stock released")                                    \
+  X(kSubmitEntry, "submit_entry", "executor", "Raft entry: order submitted")                            \
+  X(kBeginEntry, "begin_entry", "executor", "Raft entry: two-phase commit started")                     \
+  X(kDecideEntry, "decide_entry", "executor", "Raft entry: COMMIT or ABORT decision")                                  \
+  X(kFinishEntry, "finish_entry", "executor", "Raft entry: all participants acknowledged")               \
+  X(kNeedsAttentionEntry, "needs_attention_entry", "executor", "Raft entry: needs attention")                       \
+  X(kResumeEntry, "resume_entry", "executor", "Raft entry: order retried by an operator")            \
+  X(kFailEntry, "fail_entry", "executor", "Raft entry: order failed by an operator")                  \
+  X(kRetireEntry, "retire_entry", "executor", "Raft entry: terminal row stored, order evicted")    \
+  X(kTimeEntry, "time_entry", "executor", "Raft entry: replicated time")                                      \
+  X(kLeadEntry, "lead_entry", "executor", "term of a new leader")                                  \
+  X(kProjection, "projection", "executor", "state transitions in the order rows")
 
 namespace bookstore::base {
 
 enum class DurableWrite : uint8_t {
-#define X(enumerator, name, process, what) enumerator,
+#define X(enumerator, name, process, description) enumerator,
   BOOKSTORE_DURABLE_WRITES(X)
 #undef X
 };
 
+// The text columns of one entry of BOOKSTORE_DURABLE_WRITES.
 struct DurableWriteInfo {
   std::string_view name;
   std::string_view process;
   std::string_view what;
 };
 inline constexpr std::array kDurableWrites = {
-#define X(enumerator, name, process, what) DurableWriteInfo{name, process, what},
+#define X(enumerator, name, process, description) DurableWriteInfo{name, process, description},
     BOOKSTORE_DURABLE_WRITES(X)
 #undef X
 };

@@ -12,9 +12,9 @@
 
 namespace bookstore::base {
 
-// What a process remembers for a fixed time: values by string key, each dropped `lifetime_ms`
-// after it was put. Lifetimes are equal, so the oldest is always the first to expire and nothing
-// needs a timer: expiry happens on use. At the capacity put() says no. Any thread.
+// A bounded in-memory map with string keys whose entries expire `lifetime_ms` after insertion. All
+// entries have the same lifetime, so they expire in insertion order. There is no timer: put() and
+// find() remove expired entries. Thread-safe.
 template <class Value>
 class ExpiringMap {
  public:
@@ -24,7 +24,8 @@ class ExpiringMap {
   };
   explicit ExpiringMap(Config config) : config_(config) {}
 
-  // Replaces what the key had, with a lifetime of its own. False at the capacity.
+  // Inserts or replaces the value for `key` and restarts its lifetime. Returns false if the key is
+  // new and the map is full.
   [[nodiscard]] bool put(const std::string& key, Value value, SteadyMs now_ms) {
     const std::lock_guard lock(mutex_);
     drop_expired(now_ms);
@@ -33,11 +34,12 @@ class ExpiringMap {
     const uint64_t generation = ++last_generation_;
     entries_.insert_or_assign(key, Entry{std::move(value), generation});
     order_.push_back({now_ms + config_.lifetime_ms, generation, key});
-    // Replaced entries leave their place in the queue behind; a key put for ever must not grow it.
+    // Replacing an entry leaves a stale queue item. Compaction keeps the queue bounded.
     if (order_.size() > 2 * entries_.size() + 16) compact();
     return true;
   }
 
+  // Returns a copy of the value, or nullopt if the key is absent or has expired.
   std::optional<Value> find(const std::string& key, SteadyMs now_ms) {
     const std::lock_guard lock(mutex_);
     drop_expired(now_ms);
@@ -46,13 +48,14 @@ class ExpiringMap {
     return found->second.value;
   }
 
-  // The value goes at once; its place in the queue with the next ones.
+  // Removes the value immediately. Its queue item is removed later, by expiry or compaction.
   void erase(const std::string& key) {
     const std::lock_guard lock(mutex_);
     entries_.erase(key);
     if (order_.size() > 2 * entries_.size() + 16) compact();
   }
 
+  // Returns the number of entries, including expired ones that have not been removed yet.
   size_t size() const {
     const std::lock_guard lock(mutex_);
     return entries_.size();
@@ -87,9 +90,10 @@ class ExpiringMap {
   }
 
   const Config config_;
-  mutable std::mutex mutex_;  // guards what follows
+  mutable std::mutex mutex_;  // Guards the members below.
   std::unordered_map<std::string, Entry> entries_;
-  std::deque<Place> order_;  // by expiry; an entry's place is the one with its generation
+  // Sorted by expiry time. An item is stale unless its generation matches that of the entry.
+  std::deque<Place> order_;
   uint64_t last_generation_ = 0;
 };
 

@@ -11,7 +11,7 @@ namespace {
 
 using Map = ExpiringMap<int>;
 
-TEST(ExpiringMap, ForgetsAValueWhenItsLifetimeIsOver) {
+TEST(ExpiringMap, EntryExpiresAfterLifetime) {
   Map map({.lifetime_ms = 100, .capacity = 10});
   ASSERT_TRUE(map.put("a", 1, 0));
   EXPECT_EQ(map.find("a", 99), 1);
@@ -19,7 +19,7 @@ TEST(ExpiringMap, ForgetsAValueWhenItsLifetimeIsOver) {
   EXPECT_EQ(map.size(), 0u);
 }
 
-TEST(ExpiringMap, AReplacedValueLivesFromItsOwnStart) {
+TEST(ExpiringMap, ReplacingValueRestartsLifetime) {
   Map map({.lifetime_ms = 100, .capacity = 10});
   ASSERT_TRUE(map.put("a", 1, 0));
   ASSERT_TRUE(map.put("a", 2, 60));
@@ -27,21 +27,21 @@ TEST(ExpiringMap, AReplacedValueLivesFromItsOwnStart) {
   EXPECT_EQ(map.find("a", 160), std::nullopt);
 }
 
-TEST(ExpiringMap, SaysNoAtTheCapacityUntilSomethingExpires) {
+TEST(ExpiringMap, FullMapRejectsNewKeysUntilEntryExpires) {
   Map map({.lifetime_ms = 100, .capacity = 2});
   ASSERT_TRUE(map.put("a", 1, 0));
   ASSERT_TRUE(map.put("b", 2, 50));
   EXPECT_FALSE(map.put("c", 3, 99));
-  EXPECT_TRUE(map.put("b", 4, 99)) << "replacing needs no room";
+  EXPECT_TRUE(map.put("b", 4, 99)) << "replacing a value must succeed in a full map";
   EXPECT_TRUE(map.put("c", 3, 100));
 }
 
-TEST(ExpiringMap, AgreesWithAModelOverRandomHistories) {
+TEST(ExpiringMap, MatchesReferenceModelOnRandomOperations) {
   for (uint64_t seed = 0; seed < 20; ++seed) {
     SeededRandom random(seed);
     const Map::Config config{.lifetime_ms = 50, .capacity = 5};
     Map map(config);
-    std::map<std::string, std::pair<int, SteadyMs>> model;  // value, expiry
+    std::map<std::string, std::pair<int, SteadyMs>> model;  // Value and expiry time.
     SteadyMs now_ms = 0;
     for (int step = 0; step < 2'000; ++step) {
       now_ms += static_cast<SteadyMs>(random.below(15));
@@ -62,7 +62,7 @@ TEST(ExpiringMap, AgreesWithAModelOverRandomHistories) {
   }
 }
 
-TEST(ExpiringMap, WhatIsErasedIsGoneAndMakesRoom) {
+TEST(ExpiringMap, EraseRemovesEntryAndFreesCapacity) {
   ExpiringMap<int> map({.lifetime_ms = 1'000, .capacity = 1});
   for (int i = 0; i < 1'000; ++i) {
     ASSERT_TRUE(map.put("key", i, 0));
@@ -71,7 +71,7 @@ TEST(ExpiringMap, WhatIsErasedIsGoneAndMakesRoom) {
   }
   EXPECT_EQ(map.size(), 0u);
   ASSERT_TRUE(map.put("key", 7, 500));
-  EXPECT_EQ(map.find("key", 1'499), 7) << "with a lifetime of its own";
+  EXPECT_EQ(map.find("key", 1'499), 7) << "a reinserted key must get a new lifetime";
 }
 
 }  // namespace

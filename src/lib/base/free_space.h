@@ -6,10 +6,11 @@
 
 namespace bookstore::base {
 
-// Bytes that may still be written in the file system of `folder`; empty when it cannot be asked.
+// Returns the bytes available to unprivileged processes on the file system that contains `folder`,
+// or nullopt if statvfs() fails.
 std::optional<uint64_t> free_space(const std::string& folder);
 
-// "12 MiB", rounded down: what is left of a disk, for people.
+// Formats a size in whole mebibytes, rounded down, such as "12 MiB".
 std::string mebibytes(uint64_t bytes);
 
 }  // namespace bookstore::base

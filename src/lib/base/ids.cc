@@ -30,7 +30,7 @@ OrderId make_order_id(const Clock& clock, Random& random) {
 std::optional<OrderId> parse_order_id(std::string_view text) {
   if (text.size() != kOrderIdLength || text.substr(0, kPrefix.size()) != kPrefix) return {};
   const std::string_view ulid = text.substr(kPrefix.size());
-  if (ulid[0] > '7') return {};  // 48 bits of time leave three bits for the first digit
+  if (ulid[0] > '7') return {};  // The first digit holds only 3 of the 48 time bits.
   if (ulid.find_first_not_of(kAlphabet) != std::string_view::npos) return {};
   return OrderId{std::string(text)};
 }

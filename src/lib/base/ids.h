@@ -11,8 +11,9 @@
 
 namespace bookstore::base {
 
-// "ord_" and a ULID (https://github.com/ulid/spec): 48 bits of wall time, 80 random bits,
-// Crockford base 32. Sortable by age, not guessable. Exactly 30 characters.
+// An order id: "ord_" followed by a ULID (https://github.com/ulid/spec), 30 characters in total. A
+// ULID encodes 48 bits of wall time and 80 random bits in Crockford base 32, so ids sort by
+// creation time and cannot be guessed.
 struct OrderId {
   std::string value;
 
@@ -22,13 +23,13 @@ struct OrderId {
 inline constexpr size_t kOrderIdLength = 30;
 
 OrderId make_order_id(const Clock& clock, Random& random);
-// Empty unless `text` has exactly the form that make_order_id makes.
+// Returns nullopt unless `text` has exactly the format that make_order_id() produces.
 std::optional<OrderId> parse_order_id(std::string_view text);
 
-// 26 characters; used bare for vault tokens and request ids, with a prefix elsewhere.
+// Returns a new 26-character ULID. Vault tokens and request ids use it without a prefix.
 std::string make_ulid(const Clock& clock, Random& random);
 
-// A book id as the catalogue has it: 1–64 characters of [A-Za-z0-9_.-].
+// Returns true if `text` is a valid catalogue book id: 1 to 64 characters of [A-Za-z0-9_.-].
 bool valid_book_id(std::string_view text);
 
 }  // namespace bookstore::base

@@ -9,7 +9,7 @@
 namespace bookstore::base {
 namespace {
 
-TEST(Ids, OrderIdsAreUniqueSortableAndParse) {
+TEST(Ids, OrderIdsAreUniqueSortedAndParseable) {
   FakeClock clock;
   SeededRandom random(1);
   std::set<std::string> seen;
@@ -24,7 +24,7 @@ TEST(Ids, OrderIdsAreUniqueSortableAndParse) {
   }
 }
 
-TEST(Ids, OtherFormsAreRefused) {
+TEST(Ids, RejectsMalformedOrderIds) {
   for (const char* text : {"", "ord_", "ord_01J8XYZ", "ord_81J8XYZABCDEFGHJKMNPQRSTVW",
                            "ord_01j8xyzabcdefghjkmnpqrstvw", "ord_01J8XYZABCDEFGHJKMNPQRSTVU",
                            "bok_01J8XYZABCDEFGHJKMNPQRSTVW", "ord_01J8XYZABCDEFGHJKMNPQRSTVW0"}) {
@@ -32,7 +32,7 @@ TEST(Ids, OtherFormsAreRefused) {
   }
 }
 
-TEST(Ids, BookIds) {
+TEST(Ids, ValidatesBookIds) {
   EXPECT_TRUE(valid_book_id("bk_0001"));
   EXPECT_FALSE(valid_book_id(""));
   EXPECT_FALSE(valid_book_id("a b"));

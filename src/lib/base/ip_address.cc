@@ -9,7 +9,7 @@
 namespace bookstore::base {
 namespace {
 
-constexpr size_t kTextBytesMax = 45;  // the longest form of an IPv6 address
+constexpr size_t kTextBytesMax = 45;  // Length of the longest IPv6 notation.
 constexpr int kMappedBits = 96;
 constexpr std::array<uint8_t, 12> kMappedPrefix = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff};
 

@@ -6,22 +6,24 @@
 
 namespace bookstore::base {
 
-// An amount in minor units (cents) of an ISO 4217 currency. Never a floating-point number.
+// An amount of money as an integer number of minor units (such as cents) of an ISO 4217 currency.
 struct Money {
-  std::string currency;  // three capitals, "EUR"
+  std::string currency;  // Three uppercase letters, such as "EUR".
   int64_t minor = 0;
 
   friend bool operator==(const Money&, const Money&) = default;
 };
 
-// Empty on overflow or different currencies: a wrong total is never silently made.
+// Returns the sum, or nullopt on overflow or if the currencies differ.
 std::optional<Money> add(const Money& a, const Money& b);
+// Returns the product, or nullopt on overflow.
 std::optional<Money> multiply(const Money& price, int64_t quantity);
 
 // Returns the amount with the decimals of its currency and without the code: "25.99", "1200".
 std::string format_amount(const Money& money);
 
-// "EUR 25.99", "JPY 1200", "KWD 3.500": the decimals of src/lib/base/currency.h.
+// Returns the currency code and the amount, such as "EUR 25.99", "JPY 1200" or "KWD 3.500". The
+// number of decimals comes from currency_decimals(), and is 2 for an unknown currency.
 std::string format_money(const Money& money);
 
 }  // namespace bookstore::base

@@ -7,7 +7,7 @@
 
 namespace bookstore::base {
 
-// How far something long has come.
+// A progress report of a long-running operation: `done` out of `total` units are complete.
 struct Progress {
   std::string what;
   uint64_t done = 0;

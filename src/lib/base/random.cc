@@ -9,7 +9,7 @@ namespace bookstore::base {
 uint64_t SystemRandom::next() {
   uint64_t value = 0;
   const ssize_t got = getrandom(&value, sizeof value, 0);
-  BOOKSTORE_CHECK(got == sizeof value, "getrandom gave ", got, " bytes");
+  BOOKSTORE_CHECK(got == sizeof value, "getrandom returned ", got, " bytes");
   return value;
 }
 

@@ -6,21 +6,24 @@
 
 namespace bookstore::base {
 
-// Randomness as an argument: a seed replays a failure. Any thread.
+// Source of random numbers. It is injected so that a failure can be reproduced from a seed.
+// Implementations are thread-safe.
 class Random {
  public:
   virtual ~Random() = default;
+  // Returns 64 uniformly random bits.
   virtual uint64_t next() = 0;
-  // Uniform in [0, bound); bound > 0.
+  // Returns a number in [0, bound), uniform except for modulo bias. `bound` must be positive.
   uint64_t below(uint64_t bound) { return next() % bound; }
 };
 
-// Reads the kernel's generator: for ids, keys and jitter in production.
+// The production source for ids, keys and jitter. Reads the kernel's generator with getrandom(2).
 class SystemRandom final : public Random {
  public:
   uint64_t next() override;
 };
 
+// A deterministic source (Mersenne Twister). Not suitable for secrets.
 class SeededRandom final : public Random {
  public:
   explicit SeededRandom(uint64_t seed) : engine_(seed) {}
@@ -30,7 +33,7 @@ class SeededRandom final : public Random {
   }
 
  private:
-  std::mutex mutex_;  // guards engine_
+  std::mutex mutex_;  // Guards engine_.
   std::mt19937_64 engine_;
 };
 

@@ -6,9 +6,9 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 
-// The outside world failing is an absl::Status. Debian 12's absl has its own string_view;
-// view() and str() convert at the seam so that the rest of the code uses std types alone.
+// Helpers for absl::Status, which the project uses to report I/O and other external failures.
 
+// Returns the status of `expression` from the enclosing function unless it is OK.
 #define BOOKSTORE_RETURN_IF_ERROR(expression)                                 \
   do {                                                                        \
     if (::absl::Status status_ = (expression); !status_.ok()) return status_; \
@@ -16,6 +16,8 @@
 
 #define BOOKSTORE_CONCAT_INNER(a, b) a##b
 #define BOOKSTORE_CONCAT(a, b) BOOKSTORE_CONCAT_INNER(a, b)
+// Assigns the value of an absl::StatusOr to `lhs`, or returns its error from the enclosing
+// function. Expands to several statements.
 #define BOOKSTORE_ASSIGN_OR_RETURN(lhs, expression) \
   BOOKSTORE_ASSIGN_OR_RETURN_INNER(BOOKSTORE_CONCAT(status_or_, __LINE__), lhs, expression)
 #define BOOKSTORE_ASSIGN_OR_RETURN_INNER(temporary, lhs, expression) \
@@ -25,6 +27,8 @@
 
 namespace bookstore::base {
 
+// In Debian 12, absl::string_view is a different type from std::string_view. These functions
+// convert at the Abseil boundary, so that all other code uses only standard types.
 inline std::string str(absl::string_view text) {
   return std::string(text.data(), text.size());
 }
@@ -35,10 +39,10 @@ inline absl::string_view absl_view(std::string_view text) {
   return {text.data(), text.size()};
 }
 
-// "UNAVAILABLE: connection refused": the form that log lines and error sentences use.
+// Formats a status for logs and error messages, such as "UNAVAILABLE: connection refused".
 std::string describe(const absl::Status& status);
 
-// The same code with "<context>: " before the message.
+// Returns `status` with "<context>: " prepended to its message. An OK status is returned unchanged.
 absl::Status annotate(const absl::Status& status, std::string_view context);
 
 }  // namespace bookstore::base

@@ -7,10 +7,10 @@
 
 namespace bookstore::causality {
 
-// A queue whose memory comes in large blocks: what is long remembered does not lie scattered
-// between the short-lived things of calls, where each piece would keep a page of the heap from
-// going back to the system. The last block that ran empty is kept for the next. One thread at a
-// time.
+// BlockQueue is a FIFO queue with random access that allocates in blocks of `kBlock` elements.
+// Tombstones uses it so that long-lived records are not interleaved with short-lived allocations,
+// where each record would keep a heap page from being returned to the operating system. The most
+// recently emptied block is kept for reuse. Not thread-safe.
 template <class T, size_t kBlock = 4096>
 class BlockQueue {
  public:
@@ -38,7 +38,7 @@ class BlockQueue {
 
   std::deque<std::unique_ptr<T[]>> blocks_;
   std::unique_ptr<T[]> spare_;
-  size_t begin_ = 0, end_ = 0;  // places, counted from the first block's start
+  size_t begin_ = 0, end_ = 0;  // Offsets from the start of the first block.
 };
 
 }  // namespace bookstore::causality

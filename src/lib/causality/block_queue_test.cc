@@ -9,14 +9,14 @@
 namespace bookstore::causality {
 namespace {
 
-// Blocks of three, so that they begin, run empty and are used again all the time.
-TEST(BlockQueue, AgreesWithADeque) {
+// Uses blocks of three elements, so that blocks are frequently allocated, emptied and reused.
+TEST(BlockQueue, MatchesDequeUnderRandomOperations) {
   for (uint64_t seed = 1; seed <= 20; ++seed) {
     base::SeededRandom random(seed);
     BlockQueue<int, 3> queue;
     std::deque<int> plain;
     for (int i = 0; i < 2'000; ++i) {
-      // Grows, then shrinks, to nothing too.
+      // Alternate between growing and shrinking phases; the queue sometimes empties.
       const uint64_t pushes_of_ten = i / 200 % 2 == 0 ? 7 : 3;
       if (random.below(10) < pushes_of_ten) {
         queue.push_back(i);

@@ -13,11 +13,11 @@ namespace {
 
 constexpr uint8_t kHistoryFormat = 1;
 constexpr uint8_t kBundle = 2;
-constexpr size_t kBytesUsual = 256;  // of an order's events at a checker
+constexpr size_t kBytesUsual = 256;  // Typical size of an order's events at a checker.
 constexpr std::string_view kNotMerged = " (clock too large, not merged)";
 
-// For measuring what clocks cost, and for nothing else: in a process that has BOOKSTORE_CLOCKS=off
-// in its environment nothing ticks, so clocks stay empty and no event is told or stored.
+// Returns true if BOOKSTORE_CLOCKS=off is set. Clocks then never tick and no events are recorded.
+// This exists only to measure the overhead of vector clocks.
 bool switched_off() {
   static const bool off = [] {
     const char* const text = std::getenv("BOOKSTORE_CLOCKS");
@@ -114,7 +114,7 @@ void History::receive(std::string_view text, const VectorClock& incoming) {
 
 std::vector<Event> History::events() const {
   auto events = decode_events(host_, encode());
-  BOOKSTORE_CHECK(events.has_value(), "a history does not read itself");
+  BOOKSTORE_CHECK(events.has_value(), "cannot decode this history's own encoding");
   return *std::move(events);
 }
 
@@ -132,7 +132,7 @@ std::string History::take() {
 
 namespace {
 
-// One chunk, whose format is read already. False: damaged.
+// Reads one chunk whose format byte has already been consumed. Returns false if it is malformed.
 bool read_chunk(std::string_view host, base::ByteReader& reader, std::vector<Event>& events) {
   const auto base = VectorClock::decode(reader.string());
   const std::string bytes = reader.string();

@@ -11,69 +11,73 @@
 
 namespace bookstore::causality {
 
-// One event of one host's history of an order: what happened, and the clock after its tick.
+// Event is one entry in a host's history of an order: a description and the clock after its tick.
 struct Event {
   std::string host;
   VectorClock clock;
   std::string text;
 };
 
-// One host's history of one order: its clock, and its events as the bytes in which they travel and
-// are stored. Every send, receive and local decision is a tick of its own and one event. A value;
-// Recorder is the same behind a mutex.
+// History records one host's events for one order, together with the host's vector clock. Each
+// send, receive and local decision ticks the clock and adds one event. Events are kept in the
+// delta-encoded form in which they are transmitted and stored.
+//
+// Not thread-safe; Recorder is the thread-safe wrapper.
 class History {
  public:
-  // `known` is where the history continues: the clock of a row or a log entry, or empty.
+  // `initial` is the clock to resume from, such as one stored in a database row or a log entry.
+  // CHECK-fails if `host` is not a valid HostName.
   explicit History(std::string_view host, const VectorClock& known = {});
 
-  // A local decision.
+  // Records a local event.
   void local(std::string_view text);
-  // Ticks and gives the clock to carry: "send X".
+  // Records a send event ("send X") and returns the clock to attach to the message.
   const VectorClock& send(std::string_view text);
-  // Merges, then ticks: "recv X". A clock that has no room here is not merged, and the text says
-  // so.
+  // Merges `incoming`, then records a receive event ("recv X"). If the merge would exceed
+  // VectorClock::kHostsMax, it is skipped and a note is appended to the event's text.
   void receive(std::string_view text, const VectorClock& incoming);
 
   const std::string& host() const { return host_; }
   const VectorClock& clock() const { return clock_; }
-  // Those kept. Beyond kEventsMax in a history's life, events are counted by the clock alone.
+  // Returns the events since construction or the last take(). After kEventsMax events in total,
+  // further events tick the clock but are not recorded.
   std::vector<Event> events() const;
   bool empty() const { return events_ == 0; }
-  // Ticks that found no room for this host: the order met kHostsMax others before.
+  // Returns the number of events dropped because the clock already had kHostsMax other hosts.
   uint64_t lost() const { return lost_; }
 
-  // The events since construction or the last take(): one chunk. Chunks may be put one behind the
-  // other: that is how a stored history grows.
+  // Encodes the events since construction or the last take() as one chunk, or returns an empty
+  // string if there are none. A stored history grows by concatenating chunks.
   std::string encode() const;
-  // encode(), and begin anew after them.
+  // Returns encode() and clears the buffered events. The clock is kept.
   std::string take();
 
  private:
-  static constexpr size_t kEventsMax = 1'000;  // 300 retries of one order are a bug
+  static constexpr size_t kEventsMax = 1'000;  // Reached only by a bug (about 300 retries).
   void tick(std::string_view text);
 
   const std::string host_;
-  const HostName name_;         // of host_
-  const std::string one_tick_;  // how bytes_ says that nothing but our own counter grew
-  VectorClock base_;            // before the first event of bytes_
-  VectorClock clock_;           // after the last one
-  std::string bytes_;           // of the events: what the clock gained, then the text
-  size_t events_ = 0;           // in bytes_
-  size_t told_ = 0;             // in the history's life
+  const HostName name_;  // Parsed form of host_.
+  const std::string one_tick_;  // Encoded delta for one tick of this host.
+  VectorClock base_;  // Clock before the first event in bytes_.
+  VectorClock clock_;  // Clock after the last event.
+  std::string bytes_;  // Per event: the clock delta, then the text.
+  size_t events_ = 0;  // Number of events in bytes_.
+  size_t told_ = 0;  // Number of events since construction.
   uint64_t lost_ = 0;
 };
 
-// The events of any number of chunks. Empty on anything that encode() of this host cannot have
-// made.
+// Decodes any number of concatenated chunks written by `host`. Returns nullopt if they are
+// malformed.
 std::optional<std::vector<Event>> decode_events(std::string_view host, std::string_view chunks);
 
-// The chunks of a host with its name before them: several of these, one behind the other, are what
-// one writer stores of an order at once.
+// Prefixes `chunks` with the host's name. A writer stores the histories of several hosts for one
+// order by concatenating bundles.
 std::string bundle(std::string_view host, std::string_view chunks);
 // Returns the events of any number of concatenated bundles, or nullopt if `bytes` is malformed.
 std::optional<std::vector<Event>> decode_bundles(std::string_view bytes);
 
-// Events that came one by one, as a chunk: their own host's, in order.
+// Encodes `events` as one chunk. They must belong to one host and be in order.
 std::string encode_events(const std::vector<Event>& events);
 
 }  // namespace bookstore::causality

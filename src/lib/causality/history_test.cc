@@ -16,7 +16,7 @@ void expect_same(const std::vector<Event>& a, const std::vector<Event>& b) {
   }
 }
 
-TEST(History, GivesBackTheEventsThatItWasTold) {
+TEST(History, EventsRoundTrip) {
   base::SeededRandom random(7);
   VectorClock known;
   ASSERT_TRUE(known.tick("payment"));
@@ -41,7 +41,7 @@ TEST(History, GivesBackTheEventsThatItWasTold) {
   expect_same(*again, told);
 }
 
-TEST(History, ChunksOneBehindTheOtherAreOneHistory) {
+TEST(History, ConcatenatedChunksDecodeAsOneHistory) {
   History history("payment");
   history.local("prepared");
   std::string stored = history.take();
@@ -54,7 +54,7 @@ TEST(History, ChunksOneBehindTheOtherAreOneHistory) {
   EXPECT_EQ((*events)[1].clock.to_json(), R"({"payment":2})");
 }
 
-TEST(History, AnEventTakesFewBytes) {
+TEST(History, EventAveragesAtMost40Bytes) {
   History history("verification");
   VectorClock incoming;
   for (int i = 0; i < 6; ++i) {
@@ -65,7 +65,7 @@ TEST(History, AnEventTakesFewBytes) {
   EXPECT_LE(history.encode().size(), 12u * 40);
 }
 
-TEST(History, TheSeventeenthHostIsCountedAsLostAndNothingIsForgotten) {
+TEST(History, HostLimitDropsEventOrSkipsMerge) {
   VectorClock full;
   for (int i = 0; i < 16; ++i) ASSERT_TRUE(full.tick("host-" + std::to_string(i)));
   History history("fraud", full);
@@ -81,7 +81,7 @@ TEST(History, TheSeventeenthHostIsCountedAsLostAndNothingIsForgotten) {
   EXPECT_EQ(events->back().text, "recv (clock too large, not merged)");
 }
 
-TEST(History, DamagedBytesAreRefusedOrReadAsSomethingElse) {
+TEST(History, CorruptInputIsRejectedOrDecodesToValidEvents) {
   History history("fraud");
   VectorClock incoming;
   ASSERT_TRUE(incoming.tick("orchestrator-1"));
@@ -95,13 +95,13 @@ TEST(History, DamagedBytesAreRefusedOrReadAsSomethingElse) {
   for (int i = 0; i < 20'000; ++i) {
     std::string damaged = bytes;
     damaged[random.below(damaged.size())] = static_cast<char>(random.next());
-    const auto read = decode_events("fraud", damaged);  // no crash, no endless loop
+    const auto read = decode_events("fraud", damaged);  // Must not crash or hang.
     if (!read) continue;
     for (const Event& event : *read) EXPECT_GT(event.clock.at("fraud"), 0u);
   }
 }
 
-TEST(History, BundlesKeepSeveralHostsApart) {
+TEST(History, BundlesPreserveHosts) {
   History door("orchestrator-1"), fraud("fraud");
   fraud.receive("recv Init", door.send("send Init"));
   const std::string both =

@@ -9,7 +9,7 @@
 namespace bookstore::causality {
 namespace {
 
-// Positions are the codes of the wire form: append only. They differ in their first letter.
+// The indexes are the service codes on the wire, so only append. First letters must be distinct.
 constexpr std::array<std::string_view, 7> kServices = {
     "orchestrator", "verification", "fraud", "suggestions", "inventory", "payment", "executor"};
 constexpr uint8_t kNoService = 0xff;
@@ -32,7 +32,8 @@ constexpr auto kValidCharacters = [] {
   return valid;
 }();
 
-// The code of the service whose name `name` begins with. `name` is not empty.
+// Returns the code of the service that is a prefix of `name`, or kNoService. `name` must not be
+// empty.
 uint8_t service_of(std::string_view name) {
   const uint8_t code = kCodeOfLetter[static_cast<uint8_t>(name[0])];
   return code != kNoService && name.starts_with(kServices[code]) ? code : kNoService;
@@ -55,7 +56,7 @@ std::optional<HostName> HostName::of(std::string_view name) {
 }
 
 bool HostName::read(uint8_t code, std::string_view rest) {
-  uint64_t word = 0;  // filled from its lowest byte up, in a register
+  uint64_t word = 0;  // Accumulates characters in a register, shifting left.
   size_t length = 0;
   if (code < kServices.size()) {
     if (kServices[code].size() + rest.size() > kLengthMax) return false;
@@ -89,7 +90,7 @@ size_t HostName::length() const {
 
 char* HostName::write(char* at) const {
   const bool service = is_service();
-  // Words are put whole, and the letter of a service where the length then comes to stand.
+  // Write whole words. A service's letter lands on the length byte, which is overwritten below.
   char* const name = at + (service ? 1 : 2);
   for (size_t i = 0; i < words_.size(); ++i) put(name + 8 * i, words_[i]);
   const size_t rest = length() - (service ? 1 : 0);

@@ -10,43 +10,44 @@
 
 namespace bookstore::causality {
 
-// The name of a host in a vector clock: 1 to kLengthMax of [a-z0-9._#-], which ShiViz can read.
+// HostName identifies a host in a vector clock. It has 1 to kLengthMax characters from
+// [a-z0-9._#-], all of which ShiViz accepts.
 //
-// Each side of a call compares, writes and reads ten of these, so a name is kept in numbers that
-// compare at once, and begins with a letter where a service of ours is meant: "executor-3.11" is
-// that letter and "-3.11". The order is the names' own, those of no service of ours before the
-// others. A value.
+// Each side of an RPC compares, encodes and decodes about ten names, so the characters are packed
+// into integers for fast comparison. A known service prefix is abbreviated to its first letter:
+// "executor-3.11" is stored as that letter plus "-3.11". Names without a service prefix sort first;
+// within each of the two classes, the order is lexicographic.
 class HostName {
  public:
   static constexpr size_t kLengthMax = 23;
 
-  HostName() = default;  // no name yet: only to be read() or assigned
-  // Empty when that is no valid name.
+  HostName() = default;  // Uninitialized; call read() or assign before use.
+  // Returns nullopt if `name` is invalid.
   static std::optional<HostName> of(std::string_view name);
   std::string text() const;
 
   friend bool operator==(const HostName& a, const HostName& b) { return a <=> b == 0; }
   friend std::strong_ordering operator<=>(const HostName& a, const HostName& b) {
-    // Nearly all differ in the first word.
+    // Most names differ in the first word.
     if (a.words_[0] != b.words_[0]) return a.words_[0] <=> b.words_[0];
     if (a.words_[1] != b.words_[1]) return a.words_[1] <=> b.words_[1];
     return a.words_[2] <=> b.words_[2];
   }
 
-  // The wire form: a service's code or the one for none, the length of the rest of the name, and
-  // that rest. write() returns the form's end; it needs kWireMax bytes of room and may use them
-  // all.
+  // The wire form is the service code (0xff for none), the length of the rest of the name, and the
+  // rest. write() returns the end of the encoding. It may overwrite all kWireMax bytes at `at`.
   static constexpr size_t kWireMax = 2 + 24;
   char* write(char* at) const;
-  // From the code and the rest. False on what write() cannot have written.
+  // Sets the name from a decoded service code and rest. Returns false unless they are the canonical
+  // encoding of a valid name.
   [[nodiscard]] bool read(uint8_t code, std::string_view rest);
 
  private:
   bool is_service() const;
-  size_t length() const;  // of what words_ hold
+  size_t length() const;  // Number of characters in words_.
 
-  // Eight characters in a word, the first in its highest byte, zeros behind the end. The very first
-  // is the name's own, or a service's letter with a bit that no character has.
+  // Eight characters per word, big-endian and zero-padded. If the name has a service prefix, the
+  // first byte is the service's letter with its high bit set.
   std::array<uint64_t, 3> words_;
 };
 

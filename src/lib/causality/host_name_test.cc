@@ -17,7 +17,7 @@ std::string written(const HostName& host) {
   return {bytes.data(), host.write(bytes.data())};
 }
 
-// Names of services, of none, and those that nearly are one; as long as may be.
+// Returns a name of any valid length with a service prefix, a near miss or no prefix.
 std::string random_name(base::SeededRandom& random) {
   constexpr std::array<std::string_view, 8> kBegins = {
       "", "executor", "executo", "fraud", "orchestrator", "verification", "x", "payments-of-"};
@@ -27,7 +27,7 @@ std::string random_name(base::SeededRandom& random) {
   return name.empty() ? "a" : name;
 }
 
-TEST(HostName, EveryNameReadsBackFromItsTextAndItsWireForm) {
+TEST(HostName, TextAndWireFormRoundTrip) {
   base::SeededRandom random(1);
   for (int i = 0; i < 100'000; ++i) {
     const std::string name = random_name(random);
@@ -41,7 +41,7 @@ TEST(HostName, EveryNameReadsBackFromItsTextAndItsWireForm) {
   }
 }
 
-TEST(HostName, HostsOfOneServiceAndServicesAreInTheOrderOfTheirNames) {
+TEST(HostName, ServiceNamesSortLexicographicallyAfterOtherNames) {
   const std::vector<std::string> names = {
       "executor-1",     "executor-1.10",          "executor-1.9", "fraud",      "fraud#2",
       "orchestrator-1", "orchestrator-1.2.3.4.5", "payment",      "suggestions"};
@@ -52,19 +52,19 @@ TEST(HostName, HostsOfOneServiceAndServicesAreInTheOrderOfTheirNames) {
   EXPECT_LT(*HostName::of("zebra"), *HostName::of("executor"));
 }
 
-TEST(HostName, WhatShivizCannotReadIsNoName) {
+TEST(HostName, RejectsInvalidCharactersAndLengths) {
   for (const std::string& name : {std::string(), std::string("has space"), std::string("Upper"),
                                   std::string(24, 'a'), "executor-" + std::string(15, '1')}) {
     EXPECT_FALSE(HostName::of(name)) << name;
   }
 }
 
-TEST(HostName, AnotherSpellingOfAWireFormIsRefused) {
+TEST(HostName, RejectsNonCanonicalWireForm) {
   constexpr uint8_t kNoService = 0xff, kBeyond = 7;
   HostName host;
-  EXPECT_FALSE(host.read(kNoService, "fraud")) << "a service's name spelt out";
-  EXPECT_FALSE(host.read(kNoService, "")) << "no name at all";
-  EXPECT_FALSE(host.read(kBeyond, "-1")) << "a service that does not exist";
+  EXPECT_FALSE(host.read(kNoService, "fraud")) << "service prefix is not abbreviated";
+  EXPECT_FALSE(host.read(kNoService, "")) << "empty name";
+  EXPECT_FALSE(host.read(kBeyond, "-1")) << "unknown service code";
   EXPECT_TRUE(host.read(kNoService, "fraught"));
 }
 

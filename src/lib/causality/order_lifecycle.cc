@@ -30,9 +30,9 @@ OrderLife::Work OrderLife::begin(Epoch epoch_in) {
 }
 
 void OrderLife::end(Epoch epoch_in) {
-  // What an earlier epoch began ends unseen: its state is gone.
+  // Ignore calls of an earlier epoch, whose state has been discarded.
   if (!has_state() || epoch_in != epoch) return;
-  BOOKSTORE_CHECK(running > 0, "more calls ended than began");
+  BOOKSTORE_CHECK(running > 0, "end() called without a matching begin()");
   --running;
 }
 
@@ -45,7 +45,7 @@ OrderLife::Seal OrderLife::seal(uint32_t attempt, const VectorClock& incoming, H
     bury(attempt);
     return Seal::kCleared;
   }
-  // A later attempt works here: all that this Seal is about is buried below it.
+  // A later attempt is active, so the epochs that this Seal covers are already discarded.
   if (epoch.attempt > attempt) return Seal::kCleared;
   if (phase == Phase::kSealed) return Seal::kSealed;
   sealing = true;

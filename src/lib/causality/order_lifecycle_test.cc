@@ -27,7 +27,7 @@ class OrderLifeTest : public ::testing::Test {
   History history_{"fraud"};
 };
 
-TEST_F(OrderLifeTest, ActiveThenSealedThenATombstone) {
+TEST_F(OrderLifeTest, TransitionsFromActiveToSealedToTombstone) {
   init({1, 0});
   ASSERT_EQ(life_.begin({1, 0}), Work::kBegun);
   life_.end({1, 0});
@@ -35,10 +35,10 @@ TEST_F(OrderLifeTest, ActiveThenSealedThenATombstone) {
   EXPECT_EQ(life_.begin({1, 0}), Work::kSealed);
   ASSERT_EQ(clear(1, history_.clock()), Clear::kCleared);
   EXPECT_EQ(life_.begin({1, 0}), Work::kCleared);
-  EXPECT_EQ(life_.init({1, 7}, now()), Init::kStaleEpoch) << "no restart of what was cleared";
+  EXPECT_EQ(life_.init({1, 7}, now()), Init::kStaleEpoch) << "a cleared attempt cannot be restarted";
 }
 
-TEST_F(OrderLifeTest, ASealWaitsForWhatRunsAndTakesNothingNew) {
+TEST_F(OrderLifeTest, SealWaitsForRunningCallsAndRejectsNewOnes) {
   init({1, 0});
   ASSERT_EQ(life_.begin({1, 0}), Work::kBegun);
   EXPECT_EQ(seal(1), Seal::kBusy);
@@ -47,7 +47,7 @@ TEST_F(OrderLifeTest, ASealWaitsForWhatRunsAndTakesNothingNew) {
   EXPECT_EQ(seal(1), Seal::kSealed);
 }
 
-TEST_F(OrderLifeTest, ARepeatedSealNeverTicks) {
+TEST_F(OrderLifeTest, RepeatedSealDoesNotTick) {
   init({1, 0});
   ASSERT_EQ(seal(1), Seal::kSealed);
   const VectorClock before = history_.clock();
@@ -55,7 +55,7 @@ TEST_F(OrderLifeTest, ARepeatedSealNeverTicks) {
   EXPECT_EQ(history_.clock(), before);
 }
 
-TEST_F(OrderLifeTest, AClearThatDoesNotKnowEverythingIsAConflictAndNeverTicks) {
+TEST_F(OrderLifeTest, ClearWithStaleClockConflictsWithoutTicking) {
   init({1, 0});
   const VectorClock early = history_.clock();
   ASSERT_EQ(seal(1), Seal::kSealed);
@@ -63,37 +63,37 @@ TEST_F(OrderLifeTest, AClearThatDoesNotKnowEverythingIsAConflictAndNeverTicks) {
   EXPECT_EQ(clear(1, early), Clear::kConflict);
   EXPECT_EQ(history_.clock(), local);
   EXPECT_EQ(clear(1, local), Clear::kCleared);
-  EXPECT_EQ(clear(1, local), Clear::kCleared) << "again";
+  EXPECT_EQ(clear(1, local), Clear::kCleared) << "Clear is idempotent";
 }
 
-TEST_F(OrderLifeTest, AClearWhileWorkRunsIsAConflict) {
+TEST_F(OrderLifeTest, ClearWithRunningCallConflicts) {
   init({1, 0});
   ASSERT_EQ(life_.begin({1, 0}), Work::kBegun);
   EXPECT_EQ(clear(1, history_.clock()), Clear::kConflict);
 }
 
-TEST_F(OrderLifeTest, AnUnknownOrderIsBuriedAtOnce) {
+TEST_F(OrderLifeTest, SealOfUnknownOrderCreatesTombstone) {
   EXPECT_EQ(seal(1), Seal::kUnknown);
   EXPECT_EQ(life_.init({1, 0}, now()), Init::kStaleEpoch);
   EXPECT_EQ(seal(1), Seal::kCleared);
 }
 
-TEST_F(OrderLifeTest, ALaterAttemptIsNotTouchedByTheCleanUpOfAnEarlierOne) {
+TEST_F(OrderLifeTest, CleanUpOfEarlierAttemptLeavesLaterAttemptActive) {
   init({2, 0});
   EXPECT_EQ(seal(1), Seal::kCleared);
   EXPECT_EQ(clear(1, history_.clock()), Clear::kCleared);
   EXPECT_EQ(life_.begin({2, 0}), Work::kBegun);
-  EXPECT_EQ(life_.begin({1, 0}), Work::kCleared) << "a higher epoch is the lower one's tombstone";
+  EXPECT_EQ(life_.begin({1, 0}), Work::kCleared) << "lower epochs count as cleared";
 }
 
-TEST_F(OrderLifeTest, WhatAnEarlierEpochBeganEndsUnseen) {
-  ASSERT_EQ(life_.init({1, 0}, now()), Init::kMade);  // and it runs
+TEST_F(OrderLifeTest, IgnoresEndOfCallFromEarlierEpoch) {
+  ASSERT_EQ(life_.init({1, 0}, now()), Init::kMade);  // This Init is still running.
   init({1, 1});
   life_.end({1, 0});
   EXPECT_EQ(life_.running, 0u);
 }
 
-TEST_F(OrderLifeTest, AnInitFromBeforeThisProcessOrOlderThanAMinuteIsRefused) {
+TEST_F(OrderLifeTest, RejectsInitIssuedBeforeProcessStartOrTooLongAgo) {
   EXPECT_EQ(life_.init({1, 0}, {999, 1'000, 1'000, 60'000}), Init::kTooOld);
   EXPECT_EQ(life_.init({1, 0}, {1'000, 61'001, 0, 60'000}), Init::kTooOld);
   EXPECT_EQ(life_.init({1, 0}, {1'000, 61'000, 0, 60'000}), Init::kMade);

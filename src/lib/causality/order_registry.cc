@@ -7,13 +7,14 @@
 namespace bookstore::causality {
 namespace {
 
-// A restart within an attempt has lost the counters of the one before: another host of the order.
+// A restart within an attempt starts with a new counter, so it needs its own host name in the
+// clock.
 std::string host_of(const std::string& host, Epoch epoch) {
   return epoch.restart == 0 ? host : absl::StrCat(host, "#", epoch.restart);
 }
 
 absl::Status full(size_t orders) {
-  return absl::ResourceExhaustedError(absl::StrCat("ledger_full: ", orders, " orders are kept"));
+  return absl::ResourceExhaustedError(absl::StrCat("registry_full: ", orders, " orders and tombstones stored; retry later"));
 }
 
 }  // namespace
@@ -92,10 +93,11 @@ absl::StatusOr<Ledger::Work> Ledger::init(const std::string& order_id, Epoch epo
     const auto found = states_.find(order_id);
     OrderLife life = life_locked(order_id);
     const Phase before = life.phase;
-    // Our start as the wall clock tells it now: it may have been set since.
+    // Derive the process start time from the current wall clock, which may have been adjusted
+    // since.
     const base::WallMs now_ms = clock_.wall_ms();
-    // Three readings in whole milliseconds can be one too late together, and nobody reaches a
-    // process in its first.
+    // Subtract 1 ms because three readings truncated to milliseconds can add up to 1 ms too late.
+    // No request arrives within the first millisecond of a process.
     const base::WallMs started_ms = now_ms - (clock_.steady_ms() - started_at_ms_) - 1;
     const auto verdict =
         life.init(epoch, {issued_at_ms, now_ms, started_ms, config_.init_age_max_ms});
@@ -145,7 +147,7 @@ absl::StatusOr<Ledger::Work> Ledger::begin(const std::string& order_id, Epoch ep
   }
   ++counters_.refused_late;
   return absl::FailedPreconditionError(
-      absl::StrCat("sealed_order: ", order_id, " takes no more work of this attempt"));
+      absl::StrCat("sealed_order: ", order_id, " accepts no more calls for this attempt"));
 }
 
 void Ledger::end(const std::string& order_id, Epoch epoch) {

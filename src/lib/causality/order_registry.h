@@ -18,30 +18,33 @@
 
 namespace bookstore::causality {
 
-// What a checker remembers of the orders it works on: each order's life (order_lifecycle.h) and
-// history, until its clean-up, and a tombstone for some time after that. Any thread.
+// OrderRegistry holds a checker's per-order state: the lifecycle (order_lifecycle.h) and the
+// history of each order until its clean-up, and a tombstone for some time afterwards. Thread-safe.
 //
-// Bounded: an order more than orders_max is refused at its Init; so is one whose tombstone would
-// have no place. A state that nobody cleans up is buried after idle_max_ms, when its epoch has been
-// unable to take any work for a long time, and counted.
+// Memory is bounded. Init is rejected if there are already orders_max orders, or if there would be
+// no capacity for the order's tombstone. State that is never cleaned up is replaced by a tombstone
+// idle_max_ms after its Init, long after its last possible call, and is counted in Counters::idle.
 class Ledger {
  public:
   struct Config {
+    // This checker's host name in vector clocks.
     std::string host;
     base::DurationMs init_age_max_ms = 60'000;
+    // How long a tombstone is kept.
     base::DurationMs tombstone_ms = 900'000;
     base::DurationMs idle_max_ms = 3'600'000;
     size_t orders_max = 100'000;
-    size_t tombstones_max = 1'000'000;  // with a place for each order that has a state
+    size_t tombstones_max = 1'000'000;  // Includes one reserved for each order with state.
   };
   struct Counters {
     uint64_t sealed = 0, cleared = 0, unknown = 0, busy = 0, conflicts = 0;
-    uint64_t refused_late = 0;   // work and Inits that met a tombstone or a seal
-    uint64_t refused_stale = 0;  // Inits too old or of an old epoch
+    uint64_t refused_late = 0;  // Calls and Inits that arrived after Seal or Clear.
+    uint64_t refused_stale = 0;  // Inits that were too old or had a stale epoch.
     uint64_t full = 0, idle = 0;
   };
 
-  // A call about an order, until it is answered. Ends when it is destroyed.
+  // RAII handle for a call in flight for an order. The order cannot be sealed until the handle is
+  // ended or destroyed. Must not outlive the registry.
   class Work {
    public:
     Work() = default;
@@ -59,7 +62,7 @@ class Ledger {
           epoch_(epoch),
           recorder_(std::move(recorder)) {}
 
-    Ledger* ledger_ = nullptr;  // null: ended, or never begun
+    Ledger* ledger_ = nullptr;  // Null if the call has ended or never began.
     std::string order_id_;
     Epoch epoch_;
     std::shared_ptr<Recorder> recorder_;
@@ -67,34 +70,41 @@ class Ledger {
 
   struct Sealed {
     OrderLife::Seal verdict = OrderLife::Seal::kUnknown;
-    VectorClock clock;   // kSealed: after its reply event
-    std::string host;    // kSealed
-    std::string events;  // kSealed: chunks of history.h
+    VectorClock clock;  // If kSealed: the clock after the reply event.
+    std::string host;  // If kSealed.
+    std::string events;  // If kSealed: encoded chunks (history.h).
   };
   struct Cleared {
     OrderLife::Clear verdict = OrderLife::Clear::kUnknown;
-    VectorClock clock;  // kConflict: what is known here
+    VectorClock clock;  // If kConflict: the local clock.
   };
 
+  // `clock` must outlive the registry.
   Ledger(Config config, const base::Clock& clock);
 
-  // Told of each state whose work is over (sealed, replaced, cleared, idle), so that the service
-  // drops what it keeps of it. Before the first call; runs on the caller's thread, without a lock.
+  // Sets a callback that runs when an order's epoch is sealed, replaced, cleared or expired, so
+  // that the service can release its own data. It may run more than once for an epoch. It runs on
+  // the calling thread, without the lock held. Set it before any other call; this method is not
+  // thread-safe.
   void on_dropped(std::function<void(const std::string& order_id, Epoch)> told);
 
-  // FailedPrecondition: `stale_init` (older than init_age_max, or issued before this process
-  // started), `stale_epoch` (not above what was seen). ResourceExhausted at the capacity.
+  // Creates state for `epoch`, replacing that of any earlier epoch, and begins the Init call.
+  // Returns FailedPrecondition with `stale_init` (older than init_age_max_ms, or issued before this
+  // process started) or `stale_epoch` (not above the highest epoch seen). Returns ResourceExhausted
+  // at capacity.
   absl::StatusOr<Work> init(const std::string& order_id, Epoch epoch, base::WallMs issued_at_ms);
-  // FailedPrecondition: `unknown_order` when there is no state of exactly this epoch,
-  // `sealed_order` when its clean-up has begun or is over.
+  // Begins a call. Returns FailedPrecondition with `unknown_order` if this epoch was not
+  // initialised, or with `sealed_order` if it was superseded or its clean-up has started.
   absl::StatusOr<Work> begin(const std::string& order_id, Epoch epoch);
 
-  // Of clean-up (docs/adr/0023). ResourceExhausted when an unknown order's tombstone has no place.
+  // The two clean-up steps (docs/adr/0023); see OrderLifecycle. Both return ResourceExhausted if
+  // the order is unknown and there is no capacity for its tombstone.
   absl::StatusOr<Sealed> seal(const std::string& order_id, uint32_t attempt,
                               const VectorClock& incoming);
   absl::StatusOr<Cleared> clear(const std::string& order_id, uint32_t attempt,
                                 const VectorClock& final);
 
+  // Returns the number of active and sealed orders.
   size_t size() const;
   size_t tombstones() const;
   Counters counters() const;
@@ -104,7 +114,7 @@ class Ledger {
     OrderLife life;
     std::shared_ptr<Recorder> recorder;
     base::SteadyMs since_ms = 0;
-    std::list<std::string>::iterator place;  // in by_age_
+    std::list<std::string>::iterator place;  // Position in by_age_.
   };
   using States = std::unordered_map<std::string, State>;
   struct Dropped {
@@ -124,9 +134,9 @@ class Ledger {
   const base::Clock& clock_;
   const base::SteadyMs started_at_ms_;
   std::function<void(const std::string&, Epoch)> told_;
-  mutable std::mutex mutex_;       // guards what follows
-  States states_;                  // active and sealed
-  std::list<std::string> by_age_;  // the keys of states_, oldest Init first
+  mutable std::mutex mutex_;  // Guards the fields below.
+  States states_;  // Active and sealed orders.
+  std::list<std::string> by_age_;  // Keys of states_, oldest Init first.
   Tombstones tombstones_;
   Counters counters_;
 };

@@ -44,14 +44,14 @@ class LedgerTest : public ::testing::Test {
   std::vector<std::string> dropped_;
 };
 
-TEST_F(LedgerTest, OnlyInitMakesState) {
+TEST_F(LedgerTest, OnlyInitCreatesState) {
   EXPECT_EQ(ledger_.begin("o1", {1, 0}).status().code(), absl::StatusCode::kFailedPrecondition);
   ASSERT_TRUE(init("o1").ok());
   EXPECT_TRUE(works("o1"));
-  EXPECT_FALSE(works("o1", {2, 0})) << "another epoch is another history";
+  EXPECT_FALSE(works("o1", {2, 0})) << "epoch 2 was not initialised";
 }
 
-TEST_F(LedgerTest, ALaterEpochReplacesAndAnEarlierOrEqualOneIsRefused) {
+TEST_F(LedgerTest, InitReplacesEarlierEpochAndRejectsStaleEpoch) {
   ASSERT_TRUE(init("o1", {1, 1}).ok());
   EXPECT_FALSE(init("o1", {1, 1}).ok());
   EXPECT_FALSE(init("o1", {1, 0}).ok());
@@ -60,23 +60,23 @@ TEST_F(LedgerTest, ALaterEpochReplacesAndAnEarlierOrEqualOneIsRefused) {
   EXPECT_EQ(dropped_, std::vector<std::string>{"o1/1/1"});
 }
 
-TEST_F(LedgerTest, ARestartWithinAnAttemptIsAnotherHost) {
+TEST_F(LedgerTest, RestartWithinAttemptUsesNewHostName) {
   const auto first = ledger_.init("o1", {1, 0}, clock_.wall_ms());
   const auto second = ledger_.init("o1", {1, 2}, clock_.wall_ms());
   EXPECT_EQ(first->recorder()->host(), "fraud");
   EXPECT_EQ(second->recorder()->host(), "fraud#2");
 }
 
-TEST_F(LedgerTest, AnInitFromBeforeThisProcessOrOlderThanAMinuteIsRefused) {
+TEST_F(LedgerTest, RejectsInitIssuedBeforeProcessStartOrTooLongAgo) {
   EXPECT_FALSE(ledger_.init("o1", {1, 0}, clock_.wall_ms() - 2).ok());
-  EXPECT_TRUE(ledger_.init("o0", {1, 0}, clock_.wall_ms() - 1).ok()) << "two clocks are rounded";
+  EXPECT_TRUE(ledger_.init("o0", {1, 0}, clock_.wall_ms() - 1).ok()) << "1 ms is allowed for rounding";
   const base::WallMs issued_at_ms = clock_.wall_ms();
   clock_.advance(60'001);
   EXPECT_FALSE(ledger_.init("o1", {1, 0}, issued_at_ms).ok());
   EXPECT_EQ(ledger_.counters().refused_stale, 2u);
 }
 
-TEST_F(LedgerTest, AWallClockThatIsSetHoldsNobodyUp) {
+TEST_F(LedgerTest, InitToleratesWallClockJumps) {
   for (const base::DurationMs jump_ms : {-10'800'000, 10'800'000, 10'800'000}) {
     clock_.jump_wall(jump_ms);
     const std::string order = "o" + std::to_string(clock_.wall_ms());
@@ -85,7 +85,7 @@ TEST_F(LedgerTest, AWallClockThatIsSetHoldsNobodyUp) {
   }
 }
 
-TEST_F(LedgerTest, IsSealedAndClearedAndForgetsTheOrderAfterTheTombstonesTime) {
+TEST_F(LedgerTest, ClearLeavesTombstoneUntilItExpires) {
   ASSERT_TRUE(init("o1").ok());
   const auto sealed = seal("o1");
   ASSERT_EQ(sealed.verdict, Seal::kSealed);
@@ -99,11 +99,11 @@ TEST_F(LedgerTest, IsSealedAndClearedAndForgetsTheOrderAfterTheTombstonesTime) {
   EXPECT_FALSE(works("o1")) << "a late check";
   EXPECT_EQ(ledger_.counters().refused_late, 2u);
   clock_.advance(30'000);
-  EXPECT_EQ(clear("o1", sealed.clock), Clear::kUnknown) << "a late Clear; buried anew";
+  EXPECT_EQ(clear("o1", sealed.clock), Clear::kUnknown) << "a late Clear creates a new tombstone";
   EXPECT_EQ(ledger_.tombstones(), 1u);
 }
 
-TEST_F(LedgerTest, WorkEndsWithItsHandleAndASealWaitsForIt) {
+TEST_F(LedgerTest, SealIsBusyUntilCallHandleIsDestroyed) {
   ASSERT_TRUE(init("o1").ok());
   {
     const auto work = ledger_.begin("o1", {1, 0});
@@ -113,7 +113,7 @@ TEST_F(LedgerTest, WorkEndsWithItsHandleAndASealWaitsForIt) {
   EXPECT_EQ(seal("o1").verdict, Seal::kSealed);
 }
 
-TEST_F(LedgerTest, AConflictTellsItsClockAndIsSealedAgain) {
+TEST_F(LedgerTest, ConflictReturnsLocalClockAndAllowsNewSeal) {
   ASSERT_TRUE(init("o1").ok());
   const auto sealed = seal("o1");
   const auto conflict = ledger_.clear("o1", 1, {});
@@ -122,13 +122,13 @@ TEST_F(LedgerTest, AConflictTellsItsClockAndIsSealedAgain) {
   EXPECT_EQ(clear("o1", seal("o1").clock), Clear::kCleared);
 }
 
-TEST_F(LedgerTest, AtItsCapacityInitIsRefused) {
+TEST_F(LedgerTest, RejectsInitAtCapacity) {
   for (const char* id : {"o1", "o2", "o3"}) ASSERT_TRUE(init(id).ok());
   EXPECT_EQ(init("o4").code(), absl::StatusCode::kResourceExhausted);
-  EXPECT_TRUE(init("o3", {2, 0}).ok()) << "a known order needs no room";
+  EXPECT_TRUE(init("o3", {2, 0}).ok()) << "an existing order needs no new capacity";
 }
 
-TEST_F(LedgerTest, EveryStateHasAPlaceForItsTombstone) {
+TEST_F(LedgerTest, ReservesTombstoneCapacityForEachOrder) {
   for (const char* id : {"a", "b", "c"}) EXPECT_EQ(seal(id).verdict, Seal::kUnknown);
   ASSERT_TRUE(init("o1").ok());
   ASSERT_TRUE(init("o2").ok());
@@ -139,7 +139,7 @@ TEST_F(LedgerTest, EveryStateHasAPlaceForItsTombstone) {
   EXPECT_TRUE(init("o3").ok()) << "tombstones have expired";
 }
 
-TEST_F(LedgerTest, AStateThatNobodyCleansUpIsBuriedAfterAnHour) {
+TEST_F(LedgerTest, ExpiresIdleStateAfterOneHour) {
   ASSERT_TRUE(init("o1").ok());
   clock_.advance(3'600'000);
   ASSERT_TRUE(init("o2").ok());
@@ -148,7 +148,7 @@ TEST_F(LedgerTest, AStateThatNobodyCleansUpIsBuriedAfterAnHour) {
   EXPECT_FALSE(works("o1"));
 }
 
-TEST_F(LedgerTest, ManyThreadsMayUseItAtOnce) {
+TEST_F(LedgerTest, SupportsConcurrentUse) {
   Ledger ledger({.host = "fraud"}, clock_);
   std::vector<std::thread> threads;
   for (int t = 0; t < 4; ++t) {

@@ -1,5 +1,6 @@
-// Runs of hosts that lose, duplicate and reorder messages, and the same runs as plain message
-// graphs: the clocks order two events exactly when one is reachable from the other.
+// Checks vector clocks against the happens-before graph of random executions in which messages are
+// lost, duplicated and reordered. Two clocks must be ordered exactly if one event is reachable from
+// the other.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -15,15 +16,16 @@ namespace {
 
 constexpr int kEventsPerRun = 1'000;
 #if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
-constexpr uint64_t kRuns = 10;  // each pair of events takes a sanitizer some thirty times as long
+constexpr uint64_t kRuns = 10;  // Sanitizers make each comparison about 30 times slower.
 #else
 constexpr uint64_t kRuns = 100;  // 100,000 events
 #endif
 
-// The oracle: which events happened before each event, as bits; knows nothing of clocks.
+// Test oracle that uses no clocks: for each event, a bitset of the events that happened before it.
 class Graph {
  public:
-  // The event after `previous` of its host, and after `sender` if a message brought it (-1: none).
+  // Adds an event and returns its number. `previous` is the host's previous event and `sender` the
+  // matching send event; -1 means none.
   int add(int previous, int sender) {
     std::vector<uint64_t> past((kEventsPerRun + 63) / 64, 0);
     for (const int from : {previous, sender}) {
@@ -67,9 +69,9 @@ void run_once(uint64_t seed) {
       host.history.local("step");
     } else if (what <= 2 || in_flight.empty()) {
       in_flight.push_back({i, host.history.send("send")});
-      if (random.below(5) == 0) in_flight.pop_back();  // lost
+      if (random.below(5) == 0) in_flight.pop_back();  // The message is lost.
     } else {
-      // Any of those under way: reordered. One in four stays: it comes again.
+      // Deliver a random message (reordering). One in four stays in flight (duplication).
       const size_t pick = random.below(in_flight.size());
       sender = in_flight[pick].event;
       host.history.receive("recv", in_flight[pick].clock);
@@ -88,7 +90,7 @@ void run_once(uint64_t seed) {
   }
 }
 
-TEST(Reachability, IsTheOrderOfTheClocks) {
+TEST(Reachability, ClockOrderEqualsHappensBefore) {
   if (const char* seed = std::getenv("BOOKSTORE_SEED"))
     return run_once(std::strtoull(seed, nullptr, 10));
   for (uint64_t seed = 1; seed <= kRuns && !HasFatalFailure(); ++seed) run_once(seed);

@@ -10,13 +10,13 @@
 
 namespace bookstore::causality {
 
-// One host's history of one order, for several threads. rpc::call uses the recorder of its caller;
-// rpc::serve uses the one of the ledger. Any thread.
+// Recorder is a thread-safe History. rpc::call uses its caller's recorder, and rpc::serve uses the
+// one from the OrderRegistry.
 class Recorder {
  public:
   explicit Recorder(std::string_view host, const VectorClock& known = {}) : history_(host, known) {}
 
-  // As History's.
+  // See History for the methods below.
   void local(std::string_view text) {
     const std::lock_guard lock(mutex_);
     history_.local(text);
@@ -44,7 +44,7 @@ class Recorder {
     return history_.events();
   }
 
-  // Several steps of which nobody may see the middle.
+  // Calls `steps(History&)` with the lock held and returns its result.
   template <class Steps>
   auto locked(Steps steps) {
     const std::lock_guard lock(mutex_);
@@ -52,7 +52,7 @@ class Recorder {
   }
 
  private:
-  mutable std::mutex mutex_;  // guards history_ but its host, which never changes
+  mutable std::mutex mutex_;  // Guards history_, except for its immutable host name.
   History history_;
 };
 

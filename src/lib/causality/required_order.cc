@@ -7,13 +7,15 @@
 namespace bookstore::causality {
 namespace {
 
-// A check that is made within its Init counts as the answer to a call of its own.
+// Maps the event of a check that ran inside Init to the reply event of the equivalent separate
+// call.
 std::string_view meaning_of(std::string_view text) {
   if (text == "billing checked") return "send CheckBilling reply";
   return text == "scored" ? "send ScoreOrder reply" : text;
 }
 
-// `#k`, `-N` and `.T` of a name are which one, not what it is.
+// Returns true if `event` has this text and belongs to any instance of `host`. The suffixes `#k`,
+// `-N` and `.T` identify the instance.
 bool is(const Event& event, std::string_view host, std::string_view text) {
   if (!event.host.starts_with(host)) return false;
   const std::string_view rest = std::string_view(event.host).substr(host.size());
@@ -24,7 +26,8 @@ bool before(const Event& a, const Event& b) {
   return a.clock.compare(b.clock) == Order::kBefore;
 }
 
-// Before each event of the second kind there is one of the first; `same_host`: on its own host.
+// Every `then` event must have a `first` event that happens before it, on the same host if
+// `same_host` is set.
 struct Rule {
   std::string_view first_host, first_text;
   std::string_view then_host, then_text;
@@ -39,7 +42,8 @@ constexpr std::array<Rule, 12> kRules = {{
     {"verification", "send CheckBilling reply", "verification", "recv CheckCard"},
     {"verification", "send CheckCard reply", "payment", "recv Tokenise"},
     {"verification", "send CheckCard reply", "suggestions", "recv Suggest"},
-    // Or fraud did not answer: then the orchestrator's policy comes first.
+    // Waived if the fraud call failed and the orchestrator's failure policy applied; see
+    // is_exempt().
     {"fraud", "send ScoreOrder reply", "suggestions", "recv Suggest"},
     {"executor", "decide COMMIT", "inventory", "recv Commit"},
     {"executor", "decide COMMIT", "payment", "recv Commit"},
@@ -79,7 +83,7 @@ class Checker {
     }
   }
 
-  // Suggestions may go on without fraud's verdict once every call for it has failed.
+  // Suggest may run without a fraud score if a failed or rejected call happened before it.
   bool excused(const Rule& rule, const Event& then) const {
     if (rule.first_text != "send ScoreOrder reply") return false;
     return std::any_of(events_.begin(), events_.end(), [&](const Event& failed) {
@@ -95,7 +99,8 @@ class Checker {
                        [&](std::string_view text) { return is(event, "orchestrator", text); });
   }
 
-  // The first outcome is that of the checks; a review's end comes later.
+  // Every check's reply must happen before the outcome, and the outcome before Submit and Seal.
+  // Uses the earliest outcome, because the result of a review comes later.
   void check_outcome() {
     const Event* outcome = nullptr;
     for (const Event& event : events_) {
@@ -110,7 +115,7 @@ class Checker {
       }
       const bool later = is(event, "orchestrator", "send Submit") ||
                          is(event, "orchestrator", "send Seal") || event.text == "recv Seal";
-      // An order that nobody finished checking has no outcome, and is cleaned up all the same.
+      // An order whose checks never finished has no outcome but may still be sealed.
       if (later && outcome == nullptr && event.text == "send Submit") broken(event, "an outcome");
       if (later && outcome != nullptr && !before(*outcome, event)) broken(event, outcome->text);
     }

@@ -7,9 +7,9 @@
 
 namespace bookstore::causality {
 
-// The partial order that every order's events must have (docs/protocol.md V1). Each sentence that
-// comes back names a pair that breaks it; empty: all hold. Of a history with missing events nothing
-// can be said: give complete ones.
+// Checks one order's events against the required happens-before relations (docs/protocol.md V1).
+// Returns one message per violation, or an empty vector if there is none. `events` must be
+// complete, because missing events cause false results.
 std::vector<std::string> broken_order(const std::vector<Event>& events);
 
 }  // namespace bookstore::causality

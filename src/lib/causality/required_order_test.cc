@@ -5,7 +5,7 @@
 namespace bookstore::causality {
 namespace {
 
-// A small checkout: each pair of hosts exchanges what a real one does.
+// Simulates a small checkout with the same events that the real services record.
 class RequiredOrder : public ::testing::Test {
  protected:
   void call(History& service, const std::string& name) {
@@ -26,7 +26,7 @@ class RequiredOrder : public ::testing::Test {
       executor_{"executor-1.4"};
 };
 
-TEST_F(RequiredOrder, HoldsForACheckoutAsItShouldBe) {
+TEST_F(RequiredOrder, AcceptsValidCheckout) {
   call(verification_, "Init");
   call(verification_, "CheckBilling");
   call(verification_, "CheckCard");
@@ -39,7 +39,7 @@ TEST_F(RequiredOrder, HoldsForACheckoutAsItShouldBe) {
   EXPECT_EQ(broken(), std::vector<std::string>());
 }
 
-TEST_F(RequiredOrder, ACardThatIsCheckedBesideTheAddressIsFound) {
+TEST_F(RequiredOrder, DetectsCardCheckWithoutBillingCheck) {
   call(verification_, "Init");
   const VectorClock early = door_.send("send CheckCard");
   History other("verification", verification_.clock());
@@ -48,13 +48,13 @@ TEST_F(RequiredOrder, ACardThatIsCheckedBesideTheAddressIsFound) {
                           "verification: 'recv CheckCard' is not after 'send CheckBilling reply'"});
 }
 
-TEST_F(RequiredOrder, ACaptureWithoutADecisionIsFound) {
+TEST_F(RequiredOrder, DetectsCommitWithoutDecision) {
   payment_.receive("recv Commit", executor_.send("send Commit"));
   EXPECT_EQ(broken(),
             std::vector<std::string>{"payment: 'recv Commit' is not after 'decide COMMIT'"});
 }
 
-TEST_F(RequiredOrder, AVerdictAfterTheOutcomeIsFound) {
+TEST_F(RequiredOrder, DetectsCheckReplyAfterOutcome) {
   call(verification_, "Init");
   door_.local("submitting");
   call(verification_, "CheckBilling");
@@ -62,12 +62,12 @@ TEST_F(RequiredOrder, AVerdictAfterTheOutcomeIsFound) {
                           "orchestrator-1: 'submitting' is not after 'recv CheckBilling reply'"});
 }
 
-TEST_F(RequiredOrder, ASubmitWithoutAnOutcomeIsFound) {
+TEST_F(RequiredOrder, DetectsSubmitWithoutOutcome) {
   door_.send("send Submit");
   EXPECT_EQ(broken().size(), 1u);
 }
 
-TEST_F(RequiredOrder, TheAddressMayBeCheckedWithinTheInit) {
+TEST_F(RequiredOrder, AcceptsBillingCheckInsideInit) {
   verification_.receive("recv Init", door_.send("send Init"));
   verification_.local("billing checked");
   door_.receive("recv Init reply", verification_.send("send Init reply"));

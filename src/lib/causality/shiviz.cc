@@ -15,29 +15,29 @@ std::string in_line(size_t number, std::string_view what) {
   return "line " + std::to_string(number) + ": " + std::string(what);
 }
 
-// {"a":1, "b":2} as JSON.parse takes it, with numbers that can be counters.
+// Parses a clock such as {"a":1, "b":2}: strict JSON whose values are non-negative integers.
 class ClockReader {
  public:
   explicit ClockReader(std::string_view text) : text_(text) {}
 
-  // Null on success.
+  // Returns an error message, or null on success.
   const char* read(VectorClock& clock) {
-    if (!take('{')) return "a clock is no JSON object";
+    if (!take('{')) return "clock is not a JSON object";
     if (!take('}')) {
       do {
         const auto host = name();
-        if (!host) return "a clock is no strict JSON: a host's name";
-        if (!take(':')) return "a clock is no strict JSON: no ':'";
+        if (!host) return "invalid clock: expected a host name";
+        if (!take(':')) return "invalid clock: expected ':'";
         const auto count = number();
-        if (!count) return "a clock is no strict JSON: no counter";
-        if (clock.at(*host) != 0) return "a clock names a host twice";
-        if (*count == 0) continue;  // ShiViz drops them
-        if (!clock.set(*host, *count)) return "a clock has more than 16 hosts, or an odd name";
+        if (!count) return "invalid clock: expected a counter";
+        if (clock.at(*host) != 0) return "invalid clock: duplicate host";
+        if (*count == 0) continue;  // ShiViz ignores zero counters.
+        if (!clock.set(*host, *count)) return "clock has over 16 hosts or an invalid host name";
       } while (take(','));
-      if (!take('}')) return "a clock is no strict JSON: no '}'";
+      if (!take('}')) return "invalid clock: expected '}'";
     }
     spaces();
-    return text_.empty() ? nullptr : "a clock is no strict JSON: text behind it";
+    return text_.empty() ? nullptr : "invalid clock: unexpected text after '}'";
   }
 
  private:
@@ -79,16 +79,16 @@ class Reader {
 
   ShivizLog read() {
     if (text_.find('\r') != std::string_view::npos) {
-      problem(1, "carriage returns: ShiViz's expressions match no such line");
+      problem(1, "ShiViz cannot parse carriage returns; use LF line endings");
     }
     const std::string_view parser = line();
     const std::string_view delimiter = line();
     if (parser != kShivizParser && parser != kDefaultParser) {
-      problem(1, "an event's expression that this checker does not know");
+      problem(1, "unsupported regular expression for events");
       return std::move(log_);
     }
     if (!delimiter.empty() && delimiter != kShivizDelimiter) {
-      problem(2, "a delimiter that this checker does not know");
+      problem(2, "unsupported execution delimiter");
       return std::move(log_);
     }
     host_first_ = parser == kShivizParser;
@@ -96,7 +96,7 @@ class Reader {
     if (!delimited_) begin("");
     while (!text_.empty()) next();
     end();
-    if (log_.executions.empty()) problem(number_, "no execution");
+    if (log_.executions.empty()) problem(number_, "log contains no execution");
     return std::move(log_);
   }
 
@@ -120,36 +120,36 @@ class Reader {
     }
     if (first.empty() && text_.empty()) return;
     const size_t number = number_;
-    if (text_.empty() && !host_first_) return problem(number, "an event without its clock");
+    if (text_.empty() && !host_first_) return problem(number, "event has no clock line");
     const std::string_view second = line();
     const std::string_view head = host_first_ ? first : second;
     const std::string_view event = host_first_ ? second : first;
     const size_t space = head.find(" {");
     if (space == std::string_view::npos || !head.ends_with('}')) {
-      return problem(number, "no line of an event: 'host {clock}' is expected");
+      return problem(number, "expected 'host {clock}'");
     }
-    if (log_.executions.empty()) return problem(number, "an event before the first delimiter");
+    if (log_.executions.empty()) return problem(number, "event before the first delimiter");
     add(number, head.substr(0, space), head.substr(space + 1), event);
   }
 
   void begin(std::string label) {
     end();
-    if (!labels_.insert(label).second) problem(number_, "the label '" + label + "' is there twice");
+    if (!labels_.insert(label).second) problem(number_, "duplicate label '" + label + "'");
     log_.executions.push_back({std::move(label), {}, {}});
     lines_.clear();
   }
 
   void add(size_t number, std::string_view host, std::string_view json, std::string_view text) {
-    if (!HostName::of(host)) return problem(number, "a host's name has odd characters or none");
+    if (!HostName::of(host)) return problem(number, "invalid host name");
     Event event{std::string(host), {}, std::string(text)};
     if (const char* wrong = ClockReader(json).read(event.clock)) return problem(number, wrong);
-    if (event.clock.at(host) == 0) return problem(number, "a clock without its own host");
+    if (event.clock.at(host) == 0) return problem(number, "clock does not include its own host");
     if (host == kShivizCommentHost) log_.executions.back().comments.push_back(event.text);
     log_.executions.back().events.push_back(std::move(event));
     lines_.push_back(number);
   }
 
-  // What only the whole execution shows.
+  // Runs the checks that need the whole execution.
   void end() {
     if (log_.executions.empty()) return;
     const std::vector<Event>& events = log_.executions.back().events;
@@ -159,7 +159,7 @@ class Reader {
       const Event& event = events[i];
       ++events_of[event.host];
       if (!by_host[event.host].emplace(event.clock.at(event.host), &event).second) {
-        problem(lines_[i], "a counter of " + event.host + " is there twice");
+        problem(lines_[i], "duplicate counter for host " + event.host);
       }
     }
     for (const auto& [host, numbered] : by_host) {
@@ -173,7 +173,7 @@ class Reader {
       for (const auto& [counter, event] : numbered) {
         if (previous != nullptr && !previous->clock.covered_by(event->clock)) {
           problem(number_, "event " + std::to_string(counter) + " of " + std::string(host) +
-                               " forgets what the one before it knew");
+                               " does not cover the clock of the previous event");
         }
         previous = event;
       }
@@ -185,32 +185,32 @@ class Reader {
     for (const VectorClock::Entry& entry : event.clock) {
       const auto host = by_host.find(entry.host());
       if (host == by_host.end()) {
-        problem(number, "the host " + std::string(entry.host()) + " has no lines");
+        problem(number, "host " + std::string(entry.host()) + " has no events");
         continue;
       }
       if (entry.count > host->second.rbegin()->first) {
-        problem(number, "an event of " + std::string(entry.host()) + " that is not there is named");
+        problem(number, "clock refers to a missing event of " + std::string(entry.host()));
         continue;
       }
       const auto known = host->second.find(entry.count);
-      if (known == host->second.end()) continue;  // a gap: said before
+      if (known == host->second.end()) continue;  // The gap was already reported.
       if (!known->second->clock.covered_by(event.clock)) {
-        problem(number, "the clock forgets what event " + std::to_string(entry.count) + " of " +
-                            std::string(entry.host()) + " knew");
+        problem(number, "clock does not cover the clock of event " + std::to_string(entry.count) + " of " +
+                            std::string(entry.host()));
       }
       if (known->second != &event && event.clock.covered_by(known->second->clock)) {
-        problem(number, "two events know each other");
+        problem(number, "causal cycle: two events happen before each other");
       }
     }
   }
 
   std::string_view text_;
-  size_t number_ = 0;  // of the line read last
+  size_t number_ = 0;  // Number of the last line read.
   bool host_first_ = true;
   bool delimited_ = false;
   ShivizLog log_;
   std::set<std::string> labels_;
-  std::vector<size_t> lines_;  // of the events of the last execution
+  std::vector<size_t> lines_;  // Line of each event in the current execution.
 };
 
 void append_event(std::string& text, std::string_view host, const std::string& clock,

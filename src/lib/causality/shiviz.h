@@ -9,34 +9,38 @@
 
 namespace bookstore::causality {
 
-// The log format of ShiViz (https://github.com/DistributedClocks/shiviz): line 1 the regular
-// expression of an event, line 2 that of the line between executions, then two lines an event.
+// Writer and validator for the log format of ShiViz (https://github.com/DistributedClocks/shiviz).
+// Line 1 is the regular expression for an event and line 2 the one for the delimiter between
+// executions. Each event then takes two lines.
 inline constexpr std::string_view kShivizParser = R"((?<host>\S*) (?<clock>{.*})\n(?<event>.*))";
 inline constexpr std::string_view kShivizDelimiter = "=== (?<trace>.*) ===";
-// Says what is missing; a host of its own, that nobody else knows.
+// Pseudo host whose only event describes what is missing from an incomplete timeline.
 inline constexpr std::string_view kShivizCommentHost = "comment";
 
-// The two lines at the top of a file.
+// Returns the first two lines of a log.
 std::string shiviz_header();
-// One execution, with its delimiter. `label` is unique in a file.
+// Returns one execution, including its delimiter. `label` must be unique within the log.
 std::string shiviz_execution(std::string_view label, const Timeline& timeline);
 
 struct ShivizExecution {
-  std::string label;          // empty in a log without delimiters
-  std::vector<Event> events;  // in the order of the file
+  std::string label;  // Empty if the log has no delimiters.
+  std::vector<Event> events;  // In file order.
   std::vector<std::string> comments;
 };
 
 struct ShivizLog {
   std::vector<ShivizExecution> executions;
-  // What ShiViz would refuse, and what is causally impossible though ShiViz loads it: each with the
-  // number of its line. Empty: the log is sound.
+  // Errors that ShiViz would report, and causal inconsistencies that it would not detect, each with
+  // a line number. Empty if the log is valid.
   std::vector<std::string> problems;
 };
 
-// Reads a log as ShiViz does, with the parser line above or ShiViz's own default, and checks it:
-// every clock strict JSON with its own host, own counters 1, 2, 3, …, every named host with lines,
-// no number beyond them, labels unique; and each clock covers those of the events it names.
+// Parses a log that uses kShivizParser or ShiViz's default expression, and checks that:
+// - every clock is strict JSON and includes its own host;
+// - each host's own counters are 1, 2, 3, …;
+// - clocks refer only to hosts and events that are in the log;
+// - each clock covers the clocks of the events that it refers to;
+// - execution labels are unique.
 ShivizLog read_shiviz(std::string_view text);
 
 }  // namespace bookstore::causality

@@ -11,7 +11,7 @@ std::vector<std::string> problems(const std::string& executions) {
   return read_shiviz(kHead + executions).problems;
 }
 
-TEST(Shiviz, TheExportIsReadBack) {
+TEST(Shiviz, ExportRoundTrips) {
   History door("orchestrator-1"), fraud("fraud");
   fraud.receive("recv ScoreOrder", door.send("send ScoreOrder"));
   door.receive("recv ScoreOrder reply", fraud.send("send ScoreOrder reply"));
@@ -32,14 +32,14 @@ TEST(Shiviz, TheExportIsReadBack) {
   EXPECT_EQ(log.executions[0].events[3].text, "recv ScoreOrder reply");
 }
 
-TEST(Shiviz, TheDefaultExpressionHasTheTextFirst) {
+TEST(Shiviz, ParsesDefaultExpressionWithTextFirst) {
   const ShivizLog log =
       read_shiviz("(?<event>.*)\\n(?<host>\\S*) (?<clock>{.*})\n\nhello\na {\"a\": 1}\n");
   EXPECT_EQ(log.problems, std::vector<std::string>());
   EXPECT_EQ(log.executions.at(0).events.at(0).text, "hello");
 }
 
-TEST(Shiviz, WhatItsLoaderRefusesIsAProblem) {
+TEST(Shiviz, ReportsLogsThatShivizRejects) {
   const struct {
     const char* what;
     const char* execution;
@@ -49,34 +49,34 @@ TEST(Shiviz, WhatItsLoaderRefusesIsAProblem) {
       {"starts at two", "=== x ===\na {\"a\":2}\ntwo\n"},
       {"own host missing", "=== x ===\na {\"b\":1}\none\nb {\"b\":1}\none\n"},
       {"unknown host", "=== x ===\na {\"a\":1, \"b\":1}\none\n"},
-      {"number beyond", "=== x ===\na {\"a\":1, \"b\":2}\none\nb {\"b\":1}\none\n"},
-      {"label twice", "=== x ===\na {\"a\":1}\none\n=== x ===\na {\"a\":1}\none\n"},
-      {"no strict JSON", "=== x ===\na {\"a\":1,}\none\n"},
+      {"counter out of range", "=== x ===\na {\"a\":1, \"b\":2}\none\nb {\"b\":1}\none\n"},
+      {"duplicate label", "=== x ===\na {\"a\":1}\none\n=== x ===\na {\"a\":1}\none\n"},
+      {"trailing comma", "=== x ===\na {\"a\":1,}\none\n"},
       {"leading zero", "=== x ===\na {\"a\":01}\none\n"},
       {"space in a host", "=== x ===\na b {\"a\":1}\none\n"},
       {"CRLF", "=== x ===\r\na {\"a\":1}\r\none\r\n"},
       {"no clock", "=== x ===\nhello\nworld\n"},
-      {"nothing", ""},
+      {"no execution", ""},
   };
   for (const auto& [what, execution] : kCases) EXPECT_FALSE(problems(execution).empty()) << what;
   EXPECT_FALSE(read_shiviz("").problems.empty());
   EXPECT_FALSE(read_shiviz("(?<event>.*)\n\nx\n").problems.empty());
 }
 
-TEST(Shiviz, WhatItLoadsThoughItIsImpossibleIsAProblem) {
+TEST(Shiviz, ReportsCausalInconsistencies) {
   EXPECT_FALSE(problems("=== x ===\na {\"a\":1}\none\nb {\"b\":1, \"a\":1}\nrecv\n"
                         "c {\"c\":1, \"b\":1}\nrecv\n")
                    .empty())
-      << "a receive that skips what the sender knew";
+      << "a receive did not merge the sender's clock";
   EXPECT_FALSE(
       problems("=== x ===\nb {\"b\":1}\ns\na {\"a\":1, \"b\":1}\none\na {\"a\":2}\ntwo\n").empty())
-      << "a clock that forgets";
+      << "a clock decreased";
   EXPECT_FALSE(
       problems("=== x ===\na {\"a\":1, \"b\":1}\none\nb {\"b\":1, \"a\":1}\ntwo\n").empty())
-      << "each knows the other";
+      << "causal cycle";
 }
 
-TEST(Shiviz, ZerosAndEmptyTextAreFine) {
+TEST(Shiviz, AcceptsZeroCountersAndEmptyText) {
   EXPECT_EQ(problems("=== x ===\na {\"a\":1, \"b\":0}\n\n"), std::vector<std::string>());
 }
 

@@ -13,7 +13,8 @@ uint64_t own(const Event& event) {
   return event.clock.at(event.host);
 }
 
-// Grows along every way from event to event, so sorting by it is sorting causally.
+// The sum of a clock's counters strictly increases along happens-before, so sorting by it yields a
+// causal order.
 uint64_t known_events(const Event& event) {
   uint64_t sum = 0;
   for (const VectorClock::Entry& entry : event.clock) sum += entry.count;
@@ -24,7 +25,7 @@ uint64_t known_events(const Event& event) {
 
 Timeline make_timeline(std::vector<Event> events) {
   std::map<std::string, std::map<uint64_t, const Event*>, std::less<>> by_host;
-  std::map<std::string, uint64_t, std::less<>> named;  // the highest counter anybody knows
+  std::map<std::string, uint64_t, std::less<>> named;  // Highest counter of each host in any clock.
   for (const Event& event : events) {
     by_host[event.host].try_emplace(own(event), &event);
     for (const VectorClock::Entry& entry : event.clock) {
@@ -32,7 +33,7 @@ Timeline make_timeline(std::vector<Event> events) {
       highest = std::max(highest, entry.count);
     }
   }
-  // Per host the counters that are there, sorted: a counter's new number is its rank.
+  // The sorted counters of each host's events. A counter's new value is its rank in this list.
   std::map<std::string, std::vector<uint64_t>, std::less<>> present;
   Timeline timeline;
   for (const auto& [host, highest] : named) {
@@ -50,7 +51,7 @@ Timeline make_timeline(std::vector<Event> events) {
         const auto rank = static_cast<uint64_t>(
             std::upper_bound(counters.begin(), counters.end(), entry.count) - counters.begin());
         const bool done = renumbered.clock.set(entry.host(), rank);
-        BOOKSTORE_CHECK(done, "a clock has no room for a host that it has");
+        BOOKSTORE_CHECK(done, "cannot update an existing host in a clock");
       }
       timeline.events.push_back(std::move(renumbered));
     }
@@ -69,9 +70,9 @@ std::string missing_text(const Timeline& timeline) {
             (events == 1 ? " event of " : " events of ") + host;
   }
   if (text.empty()) {
-    return timeline.more_to_come ? "not complete yet: ask again when the order has ended" : "";
+    return timeline.more_to_come ? "incomplete: try again when the order has finished" : "";
   }
-  return text + " not here: lost with a process, or not stored yet; the rest is renumbered";
+  return text + " missing (lost in a crash or not stored yet); the rest are renumbered";
 }
 
 }  // namespace bookstore::causality

@@ -9,29 +9,31 @@
 
 namespace bookstore::causality {
 
-// The events of one order from all its hosts, put together.
+// Timeline is the events of one order from all hosts, merged into causal order for display and for
+// the ShiViz export.
 struct Timeline {
-  // What the events know of and nobody has: a process died before it gave them away, or has not
-  // yet.
+  // Events of one host that other clocks refer to but that are absent, because the process crashed
+  // before they were stored or because they are not stored yet.
   struct Missing {
     std::string host;
     uint64_t events = 0;
     friend bool operator==(const Missing&, const Missing&) = default;
   };
-  // Each event after all that it knows of. Renumbered where events are missing: each host's own
-  // counter runs 1, 2, 3, …, every number that is named is there, and two events are ordered
-  // exactly as they were.
+  // Sorted consistently with happens-before. If events are missing, the clocks are renumbered so
+  // that each host's own counter runs 1, 2, 3, … and every counter refers to an event that is
+  // present. Renumbering preserves happens-before and concurrency.
   std::vector<Event> events;
-  std::vector<Missing> missing;  // by host
-  // The order goes on, or its last events are not stored yet: whoever asks again sees more.
+  std::vector<Missing> missing;  // Sorted by host.
+  // True if the order is still in progress or its last events are not stored yet.
   bool more_to_come = false;
   bool complete() const { return missing.empty() && !more_to_come; }
 };
 
-// Repeats of an event (same host, same own counter) count once.
+// Builds a timeline from events in any order. Duplicates (same host and own counter) are dropped.
 Timeline make_timeline(std::vector<Event> events);
 
-// A sentence for people, empty when nothing is missing and nothing more to come.
+// Returns a human-readable description of what is missing, or an empty string if the timeline is
+// complete.
 std::string missing_text(const Timeline& timeline);
 
 }  // namespace bookstore::causality

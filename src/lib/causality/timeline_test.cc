@@ -11,7 +11,7 @@
 namespace bookstore::causality {
 namespace {
 
-// Five hosts talking at random; all their events.
+// Returns the events of five hosts that exchange random messages.
 std::vector<Event> some_run(base::SeededRandom& random) {
   std::vector<History> hosts;
   for (const char* name : {"a", "b", "c", "d", "e"}) hosts.emplace_back(name);
@@ -31,12 +31,12 @@ std::vector<Event> some_run(base::SeededRandom& random) {
   return all;
 }
 
-TEST(Timeline, EveryEventComesAfterWhatItKnowsOf) {
+TEST(Timeline, SortsCausallyAndDropsDuplicates) {
   for (uint64_t seed = 1; seed <= 50; ++seed) {
     base::SeededRandom random(seed);
     std::vector<Event> events = some_run(random);
     for (size_t i = events.size(); i > 1; --i) std::swap(events[i - 1], events[random.below(i)]);
-    events.push_back(events.front());  // it came twice
+    events.push_back(events.front());  // A duplicate.
     const Timeline timeline = make_timeline(events);
     EXPECT_TRUE(timeline.complete());
     ASSERT_EQ(timeline.events.size(), 80u);
@@ -48,13 +48,14 @@ TEST(Timeline, EveryEventComesAfterWhatItKnowsOf) {
   }
 }
 
-// Whatever is lost, the rest is a log that the checker accepts, ordered exactly as before.
-TEST(Timeline, LostEventsAreLeftOutAndTheRestKeepsItsOrder) {
+// Whichever events are lost, the rest form a valid ShiViz log with the same happens-before
+// relation.
+TEST(Timeline, RenumberingPreservesHappensBefore) {
   for (uint64_t seed = 1; seed <= 100; ++seed) {
     base::SeededRandom random(seed);
     const std::vector<Event> events = some_run(random);
     std::vector<Event> kept;
-    const uint64_t dead = random.below(6);  // one host lost everything, or none did
+    const uint64_t dead = random.below(6);  // This host loses all its events; 5 means none.
     for (const Event& event : events) {
       const bool lost = event.host[0] == static_cast<char>('a' + dead) || random.below(8) == 0;
       if (!lost) kept.push_back(event);
@@ -80,7 +81,7 @@ TEST(Timeline, LostEventsAreLeftOutAndTheRestKeepsItsOrder) {
   }
 }
 
-TEST(Timeline, SaysWhatIsMissing) {
+TEST(Timeline, ReportsMissingEvents) {
   History fraud("fraud"), door("orchestrator-1");
   fraud.send("one");
   door.receive("recv", fraud.send("two"));
@@ -88,7 +89,7 @@ TEST(Timeline, SaysWhatIsMissing) {
   EXPECT_EQ(timeline.missing, (std::vector<Timeline::Missing>{{"fraud", 2}}));
   EXPECT_EQ(timeline.events.at(0).clock.to_json(), R"({"orchestrator-1":1})");
   EXPECT_EQ(missing_text(timeline),
-            "2 events of fraud not here: lost with a process, or not stored yet; the rest is "
+            "2 events of fraud missing (lost in a crash or not stored yet); the rest are "
             "renumbered");
 }
 

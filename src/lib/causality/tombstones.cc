@@ -33,7 +33,7 @@ void Tombstones::put(std::string_view order_id, Epoch covers, base::SteadyMs exp
     return;
   }
   slots_[slot] = first_ + static_cast<uint32_t>(stones_.size());
-  if (slots_[slot] == kEmpty) {  // the one number that means none
+  if (slots_[slot] == kEmpty) {  // Skip the sequence number reserved for empty slots.
     stones_.push_back({{}, expires_at_ms, {}, false});
     slots_[slot] = first_ + static_cast<uint32_t>(stones_.size());
   }
@@ -62,13 +62,13 @@ void Tombstones::drop_expired(base::SteadyMs now_ms) {
     stones_.pop_front();
     ++first_;
   }
-  // After a rush the table shrinks again, far enough below to stay for a while.
+  // Shrink after a burst, with enough headroom to avoid growing again immediately.
   if (slots_.size() > kSlotsMin && 8 * count_ < slots_.size()) {
     resize(std::max(kSlotsMin, slots_.size() / 4));
   }
 }
 
-// What was put behind it because its slot was taken moves up (Knuth 6.4, algorithm R).
+// Backward-shift deletion for linear probing (Knuth 6.4, algorithm R).
 void Tombstones::take_out(size_t slot) {
   const size_t mask = slots_.size() - 1;
   slots_[slot] = kEmpty;

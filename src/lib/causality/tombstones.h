@@ -12,19 +12,20 @@
 
 namespace bookstore::causality {
 
-// The orders that were cleared here, each for the same time: below which epochs anything late is
-// refused. Names are kept as 128 bits of their hash, so two different orders are taken for one with
-// a chance of 2^-128 each. Not thread safe: the ledger's.
+// Tombstones is an expiring map from cleared orders to the highest epoch cleared. OrderRegistry
+// uses it to reject delayed calls. Order ids are stored as 128-bit hashes, so two given orders
+// collide with probability 2^-128. Not thread-safe.
 class Tombstones {
  public:
-  // One tombstone's share of memory; tombstones_test.cc measures the whole.
+  // Upper bound on the memory per tombstone, verified in tombstones_test.cc.
   static constexpr size_t kBytesMax = 64;
 
-  // Buries the order until `expires_at_ms`, or raises what its tombstone covers, which keeps its
-  // time. Times never go back from one call to the next.
+  // Adds a tombstone that covers epochs up to `covers`. If one exists, raises its epoch and keeps
+  // its expiry time. `expires_at_ms` must not decrease from one call to the next.
   void put(std::string_view order_id, Epoch covers, base::SteadyMs expires_at_ms);
+  // Returns the highest epoch covered, or nullopt if the order has no tombstone.
   std::optional<Epoch> find(std::string_view order_id) const;
-  // A new life begins above it.
+  // Removes the tombstone, if any. Called when a later epoch of the order is initialised.
   void remove(std::string_view order_id);
   void drop_expired(base::SteadyMs now_ms);
 
@@ -39,7 +40,7 @@ class Tombstones {
     Name name;
     base::SteadyMs expires_at_ms;
     Epoch covers;
-    bool used;  // false: removed, and waits for its time at the front
+    bool used;  // False once removed; the record stays queued until it expires.
   };
   static_assert(sizeof(Stone) + 3 * sizeof(uint32_t) <= kBytesMax);
   static constexpr uint32_t kEmpty = UINT32_MAX;
@@ -47,15 +48,18 @@ class Tombstones {
   static Name name_of(std::string_view order_id);
   Stone& stone(uint32_t place) { return stones_[place - first_]; }
   const Stone& stone(uint32_t place) const { return stones_[place - first_]; }
-  // The slot of the name, or the empty one where it would be put.
+  // Returns the slot that holds `key`, or the empty slot where it would be inserted.
   size_t slot_of(const Name& name) const;
   void take_out(size_t slot);
   void resize(size_t slots);
 
-  // By expiry. A stone's place is its number, which wraps; those kept are far fewer.
+  // Ordered by expiry. Records are addressed by a sequence number that wraps around, which is safe
+  // because there are far fewer than 2^32 of them.
   BlockQueue<Stone> stones_;
-  uint32_t first_ = 0;           // the number of stones_.front()
-  std::vector<uint32_t> slots_;  // open addressing, a power of two, at most two thirds full
+  uint32_t first_ = 0;  // Sequence number of records_.front().
+  // Hash table of sequence numbers with linear probing. The size is a power of two, and the load
+  // factor is at most 2/3.
+  std::vector<uint32_t> slots_;
   size_t count_ = 0;
 };
 

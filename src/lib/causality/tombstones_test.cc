@@ -11,7 +11,7 @@
 namespace bookstore::causality {
 namespace {
 
-TEST(Tombstones, AreFoundUntilTheyExpire) {
+TEST(Tombstones, AreFoundUntilExpiry) {
   Tombstones stones;
   stones.put("o1", {1, 0}, 100);
   stones.put("o2", {2, 3}, 200);
@@ -20,11 +20,11 @@ TEST(Tombstones, AreFoundUntilTheyExpire) {
   EXPECT_FALSE(stones.find("o1"));
   EXPECT_EQ(stones.find("o2"), (Epoch{2, 3}));
   stones.put("o2", {2, 1}, 300);
-  EXPECT_EQ(stones.find("o2"), (Epoch{2, 3})) << "what a tombstone covers never shrinks";
+  EXPECT_EQ(stones.find("o2"), (Epoch{2, 3})) << "the covered epoch never decreases";
 }
 
-// Against a map, over many turns of the table: growing, shrinking, removed in between.
-TEST(Tombstones, AgreeWithAPlainMap) {
+// Compares with std::map over many rounds of insertion, removal and expiry.
+TEST(Tombstones, MatchMapUnderRandomOperations) {
   for (uint64_t seed = 1; seed <= 20; ++seed) {
     base::SeededRandom random(seed);
     Tombstones stones;
@@ -59,7 +59,7 @@ TEST(Tombstones, AgreeWithAPlainMap) {
 }
 
 #if defined(__GLIBC__) && !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)
-TEST(Tombstones, EachTakesAtMost64BytesOfTheHeap) {
+TEST(Tombstones, UseAtMost64HeapBytesEach) {
   for (const int count : {30'000, 100'000, 262'144, 300'000}) {
     const size_t before = mallinfo2().uordblks + mallinfo2().hblkhd;
     Tombstones stones;

@@ -9,7 +9,7 @@ namespace bookstore::causality {
 namespace {
 
 constexpr uint8_t kClockFormat = 1;
-constexpr size_t kNumberMax = 10;  // bytes of a varint
+constexpr size_t kNumberMax = 10;  // Maximum size of a varint.
 constexpr size_t kEntryMax = HostName::kWireMax + kNumberMax;
 
 char* write_number(char* at, uint64_t number) {
@@ -45,7 +45,7 @@ bool VectorClock::tick(std::string_view host) {
 }
 
 bool VectorClock::merge(const VectorClock& other) {
-  std::array<uint8_t, kHostsMax> place;  // in this clock, of each of the other's
+  std::array<uint8_t, kHostsMax> place;  // For each entry of `other`, its index in this clock.
   size_t unknown = 0, at = 0;
   for (size_t theirs = 0; theirs < other.size_; ++theirs) {
     auto order = std::strong_ordering::greater;
@@ -55,7 +55,7 @@ bool VectorClock::merge(const VectorClock& other) {
     at += same ? 1 : 0;
     unknown += same ? 0 : 1;
   }
-  if (size_ + unknown > kHostsMax) return false;  // before any change: all or nothing
+  if (size_ + unknown > kHostsMax) return false;  // Fail before modifying anything.
   if (unknown > 0) {
     insert_from(other, unknown);
     return true;
@@ -67,7 +67,7 @@ bool VectorClock::merge(const VectorClock& other) {
   return true;
 }
 
-// From the back, where the room is.
+// Merges in place from the back. `new_hosts` is the number of hosts that only `other` has.
 void VectorClock::insert_from(const VectorClock& other, size_t unknown) {
   size_t mine = size_, theirs = other.size_;
   size_ += unknown;
@@ -151,8 +151,9 @@ std::string VectorClock::encode() const {
 
 std::optional<VectorClock> VectorClock::decode(std::string_view bytes) {
   std::optional<VectorClock> clock(std::in_place);
-  if (bytes.empty()) return clock;  // a caller that knows of no event
-  // Every call has two of these, so it walks the bytes itself. Nothing is read beyond `end`.
+  if (bytes.empty()) return clock;  // The caller has no events yet.
+  // This runs twice per RPC, so it parses the bytes directly instead of using ByteReader. It never
+  // reads past `end`.
   const char* at = bytes.data();
   const char* const end = at + bytes.size();
   const auto byte = [&]() -> uint8_t { return at == end ? 0xff : static_cast<uint8_t>(*at++); };
@@ -167,7 +168,7 @@ std::optional<VectorClock> VectorClock::decode(std::string_view bytes) {
     if (!entry.name.read(code, {at, length})) return {};
     at += length;
     if (clock->size_ > 0 && clock->entries_[clock->size_ - 1].name >= entry.name) return {};
-    // A number has one spelling: no zero at its end.
+    // Accept only canonical varints, whose last byte is not zero.
     entry.count = 0;
     int shift = 0;
     uint8_t part = 0x80;

@@ -15,15 +15,19 @@ class ByteReader;
 
 namespace bookstore::causality {
 
+// Result of VectorClock::compare(). kBefore means that this clock happens before the other.
 enum class Order { kEqual, kBefore, kAfter, kConcurrent };
 
-// A vector clock (Mattern 1989; Fidge 1988): per host the number of its events that are known.
-// Hosts are few per order, so the storage is fixed and small: copying and merging allocate nothing.
-// An absent host counts zero; zeros are never stored, so equal knowledge has one representation.
-// A value: not thread safe by itself.
+// VectorClock counts the known events of each host (Mattern 1989; Fidge 1988). One is attached to
+// every RPC about an order. An order involves few hosts, so storage is inline and copying and
+// merging never allocate. An absent host counts as zero and zeros are never stored, so equal clocks
+// have the same representation.
+//
+// Copyable. Not thread-safe.
 class VectorClock {
  public:
-  // An order meets an orchestrator or two, three checkers, inventory, payment and some leaders.
+  // An order typically involves one or two orchestrators, three checkers, inventory, payment and a
+  // few executor leaders.
   static constexpr size_t kHostsMax = 16;
 
   VectorClock() {}
@@ -34,36 +38,42 @@ class VectorClock {
     return *this;
   }
 
-  // False when `host` is no valid name or the 17th host: the clock is then unchanged and the caller
-  // says so; a clock never forgets a host.
+  // tick() increments the host's counter; merge() takes the element-wise maximum. Both return false
+  // and leave the clock unchanged if a name is invalid or the result would exceed kHostsMax. Hosts
+  // are never evicted.
   [[nodiscard]] bool tick(std::string_view host);
   [[nodiscard]] bool tick(const HostName& host);
   [[nodiscard]] bool merge(const VectorClock& other);
 
+  // Returns the host's counter, or 0 if it is absent.
   uint64_t at(std::string_view host) const;
-  // For renumbered exports: 0 takes the host out. False: no valid name, or no room.
+  // Sets a counter, for parsing and renumbering; 0 removes the host. Returns false if the name is
+  // invalid or the clock is full.
   [[nodiscard]] bool set(std::string_view host, uint64_t count);
   size_t size() const { return size_; }
   Order compare(const VectorClock& other) const;
-  // Everything that happened here is known there: this ≤ other.
+  // Returns true if no counter exceeds that in `other`: this clock happens before or equals it.
   bool covered_by(const VectorClock& other) const;
 
-  // What `known` does not cover. Merged into any clock that covers `known`, it brings what all of
-  // this clock would: so a reply carries it, and not again what came with the call.
+  // Returns the entries that exceed those in `known`. For any clock that covers `known`, merging
+  // the result is equivalent to merging this whole clock. Responses use it to omit what the request
+  // carried.
   VectorClock beyond(const VectorClock& known) const;
 
-  // Wire form: version byte, count, then per host (sorted) its name and varint counter.
+  // Returns the wire form: a version byte, the number of hosts, then each host's name and varint
+  // counter in sorted order.
   std::string encode() const;
-  // Empty on anything encode() cannot have made.
+  // Returns nullopt unless `bytes` is a canonical encoding. Empty input decodes as the empty clock.
   static std::optional<VectorClock> decode(std::string_view bytes);
 
-  // What this clock knows beyond `before`, which it covers: raises before to this. The form of a
-  // stored history, whose clocks differ by little.
+  // Appends the counter increments since `before`, which this clock must cover. Stored histories
+  // use this delta encoding because consecutive clocks differ little.
   void append_changes(const VectorClock& before, std::string& bytes) const;
-  // False on anything append_changes() cannot have made.
+  // Reads one delta written by append_changes() and adds it to this clock. Returns false if it is
+  // malformed; the clock may then be partly updated.
   [[nodiscard]] bool read_changes(base::ByteReader& reader);
 
-  // {"executor-1.3":4, "inventory":2}: sorted, as ShiViz reads it.
+  // Returns the clock as ShiViz expects it, for example {"executor-1.3":4, "inventory":2}.
   std::string to_json() const;
 
   struct Entry {
@@ -82,8 +92,9 @@ class VectorClock {
   Entry* find_or_insert(const HostName& host);
   void insert_from(const VectorClock& other, size_t unknown);
 
-  // Invariant: entries_[0, size_) are sorted by host, without repeats, each count > 0.
-  // Those beyond are never read, so neither are they set or copied: that would be half of the work.
+  // Invariant: entries_[0, size_) are strictly sorted by host and have counts above 0. The
+  // remaining entries are never read, so they are neither initialized nor copied, which halves the
+  // cost.
   std::array<Entry, kHostsMax> entries_;
   size_t size_ = 0;
 };

@@ -9,7 +9,7 @@
 namespace bookstore::causality {
 namespace {
 
-TEST(VectorClock, AbsentAndZeroAreTheSameKnowledge) {
+TEST(VectorClock, AbsentHostCountsAsZero) {
   VectorClock a, b;
   EXPECT_EQ(a, b);
   ASSERT_TRUE(a.tick("fraud"));
@@ -20,7 +20,7 @@ TEST(VectorClock, AbsentAndZeroAreTheSameKnowledge) {
   EXPECT_EQ(b.compare(a), Order::kConcurrent);
 }
 
-TEST(VectorClock, TheSeventeenthHostIsRefusedAndNothingIsForgotten) {
+TEST(VectorClock, RejectsSeventeenthHostWithoutChange) {
   VectorClock clock;
   for (size_t i = 0; i < VectorClock::kHostsMax; ++i) {
     ASSERT_TRUE(clock.tick("host-" + std::to_string(i)));
@@ -32,10 +32,10 @@ TEST(VectorClock, TheSeventeenthHostIsRefusedAndNothingIsForgotten) {
   ASSERT_TRUE(other.tick("host-0"));
   ASSERT_TRUE(other.tick("one-more"));
   EXPECT_FALSE(clock.merge(other));
-  EXPECT_EQ(clock, before) << "a refused merge changes nothing";
+  EXPECT_EQ(clock, before) << "a failed merge changes nothing";
 }
 
-TEST(VectorClock, HostsAreNamesThatShivizCanRead) {
+TEST(VectorClock, AcceptsOnlyValidHostNames) {
   VectorClock clock;
   EXPECT_FALSE(clock.tick(""));
   EXPECT_FALSE(clock.tick("has space"));
@@ -53,7 +53,7 @@ TEST(VectorClock, TenHostsFitIn128Bytes) {
   EXPECT_LE(clock.encode().size(), 128u);
 }
 
-TEST(VectorClock, WireFormReadsBackAndDamageIsRefused) {
+TEST(VectorClock, WireFormRoundTripsAndRejectsNonCanonicalInput) {
   VectorClock clock;
   ASSERT_TRUE(clock.tick("fraud"));
   ASSERT_TRUE(clock.tick("payment"));
@@ -74,8 +74,8 @@ TEST(VectorClock, WireFormReadsBackAndDamageIsRefused) {
   }
 }
 
-// What a reply may leave out: its caller knows it already.
-TEST(VectorClock, WhatIsBeyondACallBringsItsCallerAllThatTheReplyKnows) {
+// A response may omit the entries that the caller already sent.
+TEST(VectorClock, MergingDeltaEqualsMergingWholeClock) {
   base::SeededRandom random(5);
   const auto learn = [&](VectorClock& clock) {
     for (uint64_t ticks = random.below(6); ticks > 0; --ticks) {
@@ -99,22 +99,22 @@ TEST(VectorClock, WhatIsBeyondACallBringsItsCallerAllThatTheReplyKnows) {
   }
 }
 
-TEST(VectorClock, AnotherSpellingOfTheSameClockIsRefused) {
+TEST(VectorClock, RejectsNonCanonicalEncodings) {
   VectorClock clock;
   ASSERT_TRUE(clock.tick("fraud"));
   const std::string bytes = clock.encode();
   std::string long_number = bytes;
   long_number.back() = static_cast<char>(0x81);
   long_number += '\0';
-  EXPECT_FALSE(VectorClock::decode(long_number)) << "a varint with a zero at its end";
+  EXPECT_FALSE(VectorClock::decode(long_number)) << "varint has a trailing zero byte";
   std::string no_prefix(
       "\x01\x01\xff\x05"
       "fraud\x01",
       10);
-  EXPECT_FALSE(VectorClock::decode(no_prefix)) << "a known name spelt out";
+  EXPECT_FALSE(VectorClock::decode(no_prefix)) << "service prefix is not abbreviated";
 }
 
-TEST(VectorClock, SetTakesAHostOutAndPutsItBack) {
+TEST(VectorClock, SetRemovesAndReinsertsHost) {
   VectorClock clock;
   for (const char* host : {"b", "a", "c"}) ASSERT_TRUE(clock.tick(host));
   ASSERT_TRUE(clock.set("b", 0));

@@ -19,9 +19,9 @@
 namespace bookstore::crypto {
 namespace {
 
-constexpr int kSerialBits = 127;  // positive, and nobody's second
+constexpr int kSerialBits = 127;  // Positive, and large enough to be unique.
 constexpr long kX509Version3 = 2;
-constexpr long kClockSkewSeconds = 3'600;  // of a machine that is a little behind
+constexpr long kClockSkewSeconds = 3'600;  // Backdating, for hosts whose clocks are behind.
 constexpr long kDaySeconds = 86'400;
 
 template <auto kFree>
@@ -77,7 +77,7 @@ bool set_serial(X509* certificate) {
          BN_to_ASN1_INTEGER(number.get(), X509_get_serialNumber(certificate)) != nullptr;
 }
 
-// Everything but the extensions and the signature.
+// Returns a certificate without issuer, extensions and signature, or null on failure.
 Certificate blank(EVP_PKEY* key, std::string_view name, int days) {
   Certificate made(X509_new());
   if (!made || X509_set_version(made.get(), kX509Version3) != 1 || !set_serial(made.get()))
@@ -97,7 +97,7 @@ absl::StatusOr<Identity> to_pem(EVP_PKEY* key, X509* certificate) {
   if (!key_text || !certificate_text ||
       PEM_write_bio_PrivateKey(key_text.get(), key, nullptr, nullptr, 0, nullptr, nullptr) != 1 ||
       PEM_write_bio_X509(certificate_text.get(), certificate) != 1)
-    return openssl_error("cannot write a certificate");
+    return openssl_error("cannot encode the certificate as PEM");
   return Identity{Secret(written(key_text.get())), written(certificate_text.get())};
 }
 
@@ -117,18 +117,18 @@ absl::StatusOr<Certificate> first_certificate(const std::filesystem::path& file)
   BOOKSTORE_ASSIGN_OR_RETURN(const Memory text, open(file));
   Certificate found(PEM_read_bio_X509(text.get(), nullptr, nullptr, nullptr));
   if (found) return found;
-  return about(file, "holds no certificate in PEM");
+  return about(file, "contains no PEM certificate");
 }
 
 absl::Status check_key(const std::filesystem::path& file, X509* certificate) {
   struct stat info {};
   if (stat(file.c_str(), &info) == 0 && (info.st_mode & 077) != 0)
-    return about(file, "holds a private key that others may read: run chmod 600 on it");
+    return about(file, "contains a private key and is accessible to other users: run chmod 600 on it");
   BOOKSTORE_ASSIGN_OR_RETURN(const Memory text, open(file));
   const Key key(PEM_read_bio_PrivateKey(text.get(), nullptr, nullptr, nullptr));
-  if (!key) return about(file, "holds no private key in PEM");
+  if (!key) return about(file, "contains no PEM private key");
   if (X509_check_private_key(certificate, key.get()) == 1) return absl::OkStatus();
-  return about(file, "holds another key than the certificate's");
+  return about(file, "contains a key that does not match the certificate");
 }
 
 }  // namespace
@@ -141,7 +141,7 @@ absl::StatusOr<Identity> make_authority(std::string_view name, int days) {
       !extend(made.get(), made.get(), NID_key_usage, "critical,keyCertSign,cRLSign") ||
       !extend(made.get(), made.get(), NID_subject_key_identifier, "hash") ||
       X509_sign(made.get(), key.get(), EVP_sha256()) == 0)
-    return openssl_error("cannot make an authority");
+    return openssl_error("cannot create the certificate authority");
   return to_pem(key.get(), made.get());
 }
 
@@ -151,10 +151,10 @@ absl::StatusOr<Identity> issue(const Identity& authority, std::string_view dns_n
   const Certificate issuer(
       PEM_read_bio_X509(reader(authority.certificate).get(), nullptr, nullptr, nullptr));
   if (!signer || !issuer || X509_check_private_key(issuer.get(), signer.get()) != 1)
-    return openssl_error("the authority's key and certificate do not belong together");
+    return openssl_error("the CA key does not match the CA certificate");
   const Key key(EVP_EC_gen("P-256"));
   const Certificate made = key ? blank(key.get(), dns_name, days) : nullptr;
-  if (!made) return openssl_error("cannot make a certificate");
+  if (!made) return openssl_error("cannot create the certificate");
   if (ASN1_TIME_compare(X509_get0_notAfter(made.get()), X509_get0_notAfter(issuer.get())) > 0)
     X509_set1_notAfter(made.get(), X509_get0_notAfter(issuer.get()));
   if (X509_set_issuer_name(made.get(), X509_get_subject_name(issuer.get())) != 1 ||
@@ -165,7 +165,7 @@ absl::StatusOr<Identity> issue(const Identity& authority, std::string_view dns_n
       !extend(made.get(), issuer.get(), NID_authority_key_identifier, "keyid") ||
       !extend(made.get(), issuer.get(), NID_subject_alt_name, "DNS:" + std::string(dns_name)) ||
       X509_sign(made.get(), signer.get(), EVP_sha256()) == 0)
-    return openssl_error("cannot sign a certificate");
+    return openssl_error("cannot sign the certificate");
   return to_pem(key.get(), made.get());
 }
 
@@ -194,7 +194,7 @@ absl::Status check_identity(const std::filesystem::path& authorities,
   const StoreContext context(X509_STORE_CTX_new());
   if (!store || !context || X509_STORE_load_file(store.get(), authorities.c_str()) != 1)
     return openssl_error(authorities.string());
-  // What stands between the two, if anything, follows the certificate in its file.
+  // Any intermediate certificates follow the leaf certificate in the same file.
   BOOKSTORE_ASSIGN_OR_RETURN(const Memory text, open(certificate));
   STACK_OF(X509)* chain = sk_X509_new_null();
   while (X509* next = PEM_read_bio_X509(text.get(), nullptr, nullptr, nullptr))

@@ -11,27 +11,32 @@
 
 namespace bookstore::crypto {
 
-// A key and the certificate that belongs to it, in PEM.
+// A private key and its X.509 certificate, both in PEM format. Used for mutual TLS between
+// processes.
 struct Identity {
   Secret key;
   std::string certificate;
 };
 
-// A new authority, which signs certificates and nothing else.
+// Creates a self-signed certificate authority (CA) with a P-256 key, valid for `days` days. The CA
+// can sign only leaf certificates. Returns INTERNAL if OpenSSL fails.
 absl::StatusOr<Identity> make_authority(std::string_view name, int days);
-// A new key, and a certificate that lets its holder answer and call as `dns_name`. Never valid for
-// longer than the authority.
+// Creates a P-256 key and a certificate for `dns_name`, signed by `authority` and usable by both
+// TLS servers and clients. It is valid for `days` days, but not beyond the expiry of the CA.
+// Returns INTERNAL if the CA's key and certificate do not match or OpenSSL fails.
 absl::StatusOr<Identity> issue(const Identity& authority, std::string_view dns_name, int days);
 
+// The subject alternative names and expiry time of a certificate.
 struct CertificateFacts {
   std::vector<std::string> dns_names;
   base::WallMs valid_until_ms = 0;
 };
-// Of the first certificate in the file.
+// Reads the first certificate in a PEM file. Returns FAILED_PRECONDITION if there is none.
 absl::StatusOr<CertificateFacts> read_certificate(const std::filesystem::path& file);
 
-// Whether a process can show itself with these files: the key is the certificate's, others cannot
-// read it, and one of the authorities has signed it for today. One sentence when not.
+// Verifies that a process can use these PEM files for TLS: the key matches the certificate and is
+// accessible only to its owner, and the certificate is currently valid and chains to a CA in
+// `authorities`. Otherwise returns FAILED_PRECONDITION with a message that names the file.
 absl::Status check_identity(const std::filesystem::path& authorities,
                             const std::filesystem::path& certificate,
                             const std::filesystem::path& key);

@@ -38,7 +38,7 @@ class CertificateTest : public ::testing::Test {
   const Identity authority_ = make_authority("Test shop", 10).value();
 };
 
-TEST_F(CertificateTest, WhatAnAuthorityIssuesIsTrustedByIt) {
+TEST_F(CertificateTest, IssuedCertificateIsTrustedByItsAuthority) {
   const Identity issued = issue(authority_, "fraud.bookstore.internal", 5).value();
   const auto authorities = write("ca.pem", authority_.certificate);
   const auto both = write("fraud.pem", std::string(issued.key.reveal()) + issued.certificate);
@@ -51,7 +51,7 @@ TEST_F(CertificateTest, WhatAnAuthorityIssuesIsTrustedByIt) {
               60'000);
 }
 
-TEST_F(CertificateTest, EachMistakeWithTheFilesHasItsSentence) {
+TEST_F(CertificateTest, EachMisconfigurationHasSpecificError) {
   const Identity stranger = make_authority("Another shop", 10).value();
   const Identity issued = issue(authority_, "fraud.bookstore.internal", 5).value();
   const auto authorities = write("ca.pem", authority_.certificate);
@@ -59,9 +59,9 @@ TEST_F(CertificateTest, EachMistakeWithTheFilesHasItsSentence) {
   const auto key = write("fraud.key", issued.key.reveal());
   EXPECT_EQ(refusal(authorities, certificate, key), "");
   EXPECT_THAT(refusal(authorities, certificate, write("other.key", stranger.key.reveal())),
-              HasSubstr("holds another key than the certificate's"));
-  EXPECT_THAT(refusal(authorities, certificate, certificate), HasSubstr("holds no private key"));
-  EXPECT_THAT(refusal(authorities, key, key), HasSubstr("holds no certificate"));
+              HasSubstr("does not match the certificate"));
+  EXPECT_THAT(refusal(authorities, certificate, certificate), HasSubstr("contains no PEM private key"));
+  EXPECT_THAT(refusal(authorities, key, key), HasSubstr("contains no PEM certificate"));
   EXPECT_THAT(refusal(folder_ / "none", certificate, key), HasSubstr("No such file"));
   EXPECT_THAT(refusal(write("stranger.pem", stranger.certificate), certificate, key),
               HasSubstr("is not trusted by"));
@@ -69,7 +69,7 @@ TEST_F(CertificateTest, EachMistakeWithTheFilesHasItsSentence) {
   EXPECT_THAT(refusal(authorities, certificate, key), HasSubstr("chmod 600"));
 }
 
-TEST_F(CertificateTest, NoCertificateOutlivesItsAuthorityAndNoneIsOneItself) {
+TEST_F(CertificateTest, LeafCannotOutliveOrActAsAuthority) {
   const Identity issued = issue(authority_, "fraud.bookstore.internal", 100).value();
   EXPECT_EQ(read_certificate(write("long.pem", issued.certificate))->valid_until_ms,
             read_certificate(write("ca.pem", authority_.certificate))->valid_until_ms);

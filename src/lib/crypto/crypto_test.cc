@@ -36,7 +36,7 @@ std::string bytes_between(int first, int last) {
   return out;
 }
 
-TEST(Sha256, Fips180Examples) {
+TEST(Sha256, MatchesFips180Vectors) {
   EXPECT_EQ(to_hex(sha256("abc")),
             "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad");
   EXPECT_EQ(to_hex(sha256("")), "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855");
@@ -44,7 +44,7 @@ TEST(Sha256, Fips180Examples) {
             "248d6a61d20638b8e5c026930c3e6039a33ce45964ff2167f6ecedd419db06c1");
 }
 
-TEST(Hmac, Rfc4231) {
+TEST(Hmac, MatchesRfc4231Vectors) {
   EXPECT_EQ(to_hex(hmac_sha256(std::string(20, '\x0b'), "Hi There")),
             "b0344c61d8db38535ca8afceaf0bf12b881dc200c9833da726e9376c2e32cff7");
   EXPECT_EQ(to_hex(hmac_sha256("Jefe", "what do ya want for nothing?")),
@@ -54,7 +54,7 @@ TEST(Hmac, Rfc4231) {
             "60e431591ee0b67f0d8a26aacbf5b77f8e0bc6213728c5140546040f0ee37f54");
 }
 
-TEST(Hkdf, Rfc5869) {
+TEST(Hkdf, MatchesRfc5869Vectors) {
   EXPECT_EQ(to_hex(hkdf_sha256(std::string(22, '\x0b'), bytes_between(0x00, 0x0c),
                                bytes_between(0xf0, 0xf9), 42)
                        .reveal()),
@@ -69,9 +69,9 @@ TEST(Hkdf, Rfc5869) {
             "8da4e775a563c18f715f802a063c5a31b8a11f5c5ee1879ec3454e5f3c738d2d9d201395faa4b61a96c8");
 }
 
-// Test cases 13, 14 and 16 of "The Galois/Counter Mode of Operation" (McGrew, Viega), which
-// NIST SP 800-38D was made from.
-TEST(Seal, GcmTestCases) {
+// Test cases 13, 14 and 16 of "The Galois/Counter Mode of Operation" (McGrew, Viega), the basis of
+// NIST SP 800-38D.
+TEST(Seal, MatchesGcmVectors) {
   const std::string zero_key(32, '\0');
   const std::string zero_nonce(12, '\0');
   EXPECT_EQ(to_hex(seal_with_nonce(zero_key, zero_nonce, "", "").substr(12)),
@@ -91,10 +91,10 @@ TEST(Seal, GcmTestCases) {
             "76fc6ece0f4e1768cddf8853bb2d551b");
 }
 
-TEST(Seal, OpensOnlyWithTheSameKeyOwnerAndBytes) {
+TEST(Seal, OpenRequiresSameKeyAssociatedDataAndCiphertext) {
   const std::string key(32, 'k');
   const std::string sealed = seal(key, "attack at dawn", "token-1");
-  EXPECT_NE(sealed, seal(key, "attack at dawn", "token-1"));  // a nonce of its own each time
+  EXPECT_NE(sealed, seal(key, "attack at dawn", "token-1"));  // Each call uses a new nonce.
   const auto opened = open(key, sealed, "token-1");
   ASSERT_TRUE(opened.ok()) << opened.status();
   EXPECT_EQ(opened->reveal(), "attack at dawn");
@@ -110,7 +110,7 @@ TEST(Seal, OpensOnlyWithTheSameKeyOwnerAndBytes) {
   }
 }
 
-TEST(Secrets, AreComparedAndZeroed) {
+TEST(Secret, ComparesZeroesAndMoves) {
   EXPECT_TRUE(equal_constant_time("same", "same"));
   EXPECT_FALSE(equal_constant_time("same", "sane"));
   EXPECT_FALSE(equal_constant_time("same", "same "));
@@ -149,7 +149,7 @@ class PlatformKeyTest : public ::testing::Test {
   std::string file_;
 };
 
-TEST_F(PlatformKeyTest, IsMadeOnceAndOnlyWhenAsked) {
+TEST_F(PlatformKeyTest, KeyIsCreatedOnceAndOnlyOnRequest) {
   expect_refused("No such file");
   const auto made = load_platform_key(file_, IfMissing::kMake);
   ASSERT_TRUE(made.ok()) << made.status();
@@ -161,7 +161,7 @@ TEST_F(PlatformKeyTest, IsMadeOnceAndOnlyWhenAsked) {
   EXPECT_EQ(load_platform_key(file_, IfMissing::kMake)->reveal(), made->reveal());
 }
 
-TEST_F(PlatformKeyTest, ManyMakersGetOneKey) {
+TEST_F(PlatformKeyTest, ConcurrentCreatorsGetSameKey) {
   std::latch start(8);
   std::vector<std::string> keys(8);
   std::vector<std::thread> makers;
@@ -177,20 +177,20 @@ TEST_F(PlatformKeyTest, ManyMakersGetOneKey) {
   for (const auto& key : keys) EXPECT_EQ(key, keys[0]);
 }
 
-TEST_F(PlatformKeyTest, WhatIsNotAPrivateKeyFileIsRefusedWithoutItsContent) {
+TEST_F(PlatformKeyTest, RejectsInsecureOrMalformedFileWithoutQuotingIt) {
   const std::string hex(64, 'a');
   write(hex + "\n", 0640);
-  expect_refused("others may read it");
+  expect_refused("is accessible to other users");
   for (const std::string& wrong : {std::string(), std::string(63, 'a'), std::string(65, 'a'),
                                    hex + "\n\n\n\n", std::string(63, 'a') + "g"}) {
     write(wrong);
-    expect_refused("does not hold 64 hex digits");
+    expect_refused("must contain exactly 64 hex digits");
     EXPECT_THAT(base::str(load_platform_key(file_, IfMissing::kMake).status().message()),
                 Not(HasSubstr("aaaa")));
   }
 }
 
-TEST_F(PlatformKeyTest, TheEnvironmentWins) {
+TEST_F(PlatformKeyTest, EnvironmentVariableOverridesFile) {
   write(std::string(64, 'a') + "\n");
   setenv(kPlatformKeyVariable, std::string(64, 'b').c_str(), 1);
   EXPECT_EQ(load_platform_key(file_, IfMissing::kRefuse)->reveal(), std::string(32, '\xbb'));
@@ -198,7 +198,7 @@ TEST_F(PlatformKeyTest, TheEnvironmentWins) {
   expect_refused("BOOKSTORE_PLATFORM_KEY");
 }
 
-TEST(DeriveKey, OneKeyForEachPurpose) {
+TEST(DeriveKey, KeysAreDeterministicAndDifferByPurpose) {
   const Secret platform(std::string(32, 'p'));
   const Secret other(std::string(32, 'q'));
   EXPECT_EQ(derive_key(platform, "vault").reveal(), derive_key(platform, "vault").reveal());

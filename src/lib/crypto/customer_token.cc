@@ -16,7 +16,8 @@ constexpr std::string_view kIdPrefix = "cus_";
 constexpr size_t kIdSize = 30;
 constexpr size_t kTokenSizeMax = 128;
 
-// Digits alone, no sign, no leading zero: one spelling for each time.
+// Parses a positive decimal number. Rejects signs and leading zeros, so that each time has exactly
+// one encoding.
 std::optional<int64_t> seconds_of(std::string_view text) {
   if (text.empty() || text.front() < '1' || text.front() > '9') return std::nullopt;
   int64_t seconds = 0;
@@ -42,7 +43,7 @@ std::string CustomerTokens::signature(std::string_view signed_part) const {
 }
 
 std::string CustomerTokens::issue(std::string_view customer_id, base::WallMs since_ms) const {
-  BOOKSTORE_CHECK(valid_customer_id(customer_id), "customer id of ", customer_id.size(), " bytes");
+  BOOKSTORE_CHECK(valid_customer_id(customer_id), "invalid customer id of ", customer_id.size(), " bytes");
   std::string token(kVersion);
   token += customer_id;
   token += '.';

@@ -11,23 +11,25 @@ namespace bookstore::crypto {
 
 inline constexpr base::DurationMs kCustomerTokenLifetimeMs = 30LL * 24 * 60 * 60 * 1'000;
 
-// "cus_" and 26 digits or capital letters.
+// Returns true if `text` is "cus_" followed by 26 digits or uppercase letters.
 bool valid_customer_id(std::string_view text);
 
-// What a shopper shows to be known again: a customer id and an end, under the platform's HMAC.
-//   v1.cus_01J8….1767225600.<64 hex digits of HMAC-SHA256 over all before the last dot>
-// The same id and time give the same token, so that nothing of it needs to be stored. Whoever has
-// one is that customer until it ends: it belongs into no log and no row. Any thread.
+// Issues and verifies the bearer tokens that identify returning customers. A token contains the
+// customer id and an expiry time in Unix seconds:
+//   v1.cus_01J8….1767225600.<hex HMAC-SHA256 of everything before the last dot>
+// Tokens are deterministic, so they do not need to be stored. A token authenticates its holder
+// until it expires and must never be logged or written to the database. Thread-safe.
 class CustomerTokens {
  public:
-  // Keeps a key of its own, derived from the platform's.
+  // Derives the signing key from `platform_key`, which does not need to outlive this object.
   explicit CustomerTokens(const Secret& platform_key);
 
-  // Good until kCustomerTokenLifetimeMs after `since_ms`, in whole seconds. The id must be valid.
+  // Returns a token that expires kCustomerTokenLifetimeMs after `since_ms`, rounded down to a whole
+  // second. CHECK-fails if the id is invalid.
   std::string issue(std::string_view customer_id, base::WallMs since_ms) const;
 
-  // The customer id of a token that we issued and that has not ended; empty for everything else,
-  // without telling which, and as fast whichever digit of the HMAC is wrong.
+  // Returns the customer id of an authentic, unexpired token, or nullopt without giving a reason.
+  // Compares the HMAC in constant time.
   std::optional<std::string> customer_of(std::string_view token, base::WallMs now_ms) const;
 
  private:

@@ -17,7 +17,7 @@ Secret key(char of) {
   return Secret(std::string(kPlatformKeySize, of));
 }
 
-TEST(CustomerToken, SpeaksForItsCustomerUntilThirtyDaysLater) {
+TEST(CustomerToken, IsValidForThirtyDays) {
   const CustomerTokens tokens(key('k'));
   const std::string token = tokens.issue(kCustomer, kSinceMs);
   const base::WallMs end_ms = kSinceMs + 30LL * 86'400'000;
@@ -26,17 +26,17 @@ TEST(CustomerToken, SpeaksForItsCustomerUntilThirtyDaysLater) {
   EXPECT_EQ(tokens.customer_of(token, end_ms), std::nullopt);
 }
 
-TEST(CustomerToken, IsTheSameForTheSameIdAndTime) {
+TEST(CustomerToken, IsDeterministic) {
   EXPECT_EQ(CustomerTokens(key('k')).issue(kCustomer, kSinceMs),
             CustomerTokens(key('k')).issue(kCustomer, kSinceMs));
 }
 
-TEST(CustomerToken, OfAnotherPlatformSpeaksForNobody) {
+TEST(CustomerToken, RejectsTokenSignedWithOtherKey) {
   const std::string token = CustomerTokens(key('o')).issue(kCustomer, kSinceMs);
   EXPECT_EQ(CustomerTokens(key('k')).customer_of(token, kSinceMs), std::nullopt);
 }
 
-RC_GTEST_PROP(CustomerToken, WithAnyByteChangedSpeaksForNobody, ()) {
+RC_GTEST_PROP(CustomerToken, RejectsTokenWithAnyByteChanged, ()) {
   const CustomerTokens tokens(key('k'));
   std::string token = tokens.issue(kCustomer, kSinceMs);
   const auto at = *rc::gen::inRange<size_t>(0, token.size());
@@ -45,12 +45,12 @@ RC_GTEST_PROP(CustomerToken, WithAnyByteChangedSpeaksForNobody, ()) {
   RC_ASSERT(!tokens.customer_of(token, kSinceMs).has_value());
 }
 
-RC_GTEST_PROP(CustomerToken, AnyTextSpeaksForNobody, (const std::string& text)) {
+RC_GTEST_PROP(CustomerToken, RejectsArbitraryText, (const std::string& text)) {
   RC_ASSERT(!CustomerTokens(key('k')).customer_of(text, kSinceMs).has_value());
 }
 
-// Whoever had our key could still not name a customer or a time in two ways.
-TEST(CustomerToken, HasOneFormOnly) {
+// Even with a valid signature, each customer id and expiry time has only one accepted encoding.
+TEST(CustomerToken, RejectsNonCanonicalFields) {
   const Secret derived = derive_key(key('k'), "customer token");
   const auto signed_as = [&](const std::string& fields) {
     return fields + "." + base::to_hex(hmac_sha256(derived.reveal(), fields));

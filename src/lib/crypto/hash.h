@@ -12,17 +12,19 @@ struct evp_md_ctx_st;
 
 namespace bookstore::crypto {
 
+// SHA-256 (FIPS 180-4) and the HMAC and HKDF constructions, implemented with OpenSSL. The free
+// functions are thread-safe.
 inline constexpr size_t kSha256Size = 32;
 
-// 32 raw bytes; base::to_hex writes them down.
+// Returns the digest as 32 raw bytes. Use base::to_hex() to print it.
 std::string sha256(std::string_view message);
 
-// The same in pieces. One thread.
+// Computes a SHA-256 digest incrementally. Not thread-safe.
 class Sha256 {
  public:
   Sha256();
   void update(std::string_view piece);
-  // Once, at the end.
+  // Returns the digest as 32 raw bytes. Must be called only once, after the last update().
   std::string finish();
 
  private:
@@ -32,10 +34,11 @@ class Sha256 {
   std::unique_ptr<evp_md_ctx_st, Free> context_;
 };
 
-// RFC 2104, 32 raw bytes.
+// Returns the HMAC-SHA256 (RFC 2104) of `message` as 32 raw bytes.
 std::string hmac_sha256(std::string_view key, std::string_view message);
 
-// RFC 5869 with SHA-256: a key of `size` bytes (at most 8160) for one purpose, which `info` names.
+// Derives a key of `size` bytes (at most 8160) with HKDF-SHA256 (RFC 5869). `info` identifies the
+// purpose of the key.
 Secret hkdf_sha256(std::string_view key, std::string_view salt, std::string_view info, size_t size);
 
 }  // namespace bookstore::crypto

@@ -54,17 +54,17 @@ absl::Status check_owner_and_mode(int fd, const std::filesystem::path& file) {
   if (fstat(fd, &info) != 0) return file_error(file, strerror(errno));
   if (!S_ISREG(info.st_mode)) return file_error(file, "is not a regular file");
   if (info.st_uid != geteuid() && info.st_uid != 0) {
-    return file_error(file, "belongs to another user");
+    return file_error(file, "is owned by another user");
   }
   if ((info.st_mode & 077) != 0) {
-    return file_error(file, "others may read it: run chmod 600 on it");
+    return file_error(file, "is accessible to other users: run chmod 600 on it");
   }
   return absl::OkStatus();
 }
 
 absl::StatusOr<Secret> read_key(int fd, const std::filesystem::path& file) {
   BOOKSTORE_RETURN_IF_ERROR(check_owner_and_mode(fd, file));
-  char buffer[kHexSize + 3];  // one more than a key with CR LF, to notice longer files
+  char buffer[kHexSize + 3];  // A key, CR LF, and one extra byte to detect longer files.
   size_t size = 0;
   while (size < sizeof buffer) {
     const ssize_t got = read(fd, buffer + size, sizeof buffer - size);
@@ -75,7 +75,7 @@ absl::StatusOr<Secret> read_key(int fd, const std::filesystem::path& file) {
   }
   auto key = parse_key({buffer, size});
   secure_zero(buffer, sizeof buffer);
-  if (!key.has_value()) return file_error(file, "does not hold 64 hex digits");
+  if (!key.has_value()) return file_error(file, "must contain exactly 64 hex digits");
   return *std::move(key);
 }
 
@@ -120,7 +120,7 @@ absl::StatusOr<Secret> load_platform_key(const std::filesystem::path& file, IfMi
     auto key = parse_key(text);
     if (key.has_value()) return *std::move(key);
     return absl::FailedPreconditionError(
-        absl::StrCat(kPlatformKeyVariable, " does not hold 64 hex digits"));
+        absl::StrCat(kPlatformKeyVariable, " must contain exactly 64 hex digits"));
   }
   for (bool made = false;; made = true) {
     const File in(::open(file.c_str(), O_RDONLY | O_CLOEXEC));

@@ -10,30 +10,35 @@
 
 namespace bookstore::crypto {
 
+// The platform key is the master secret that all processes of a platform share. Keys for specific
+// purposes are derived from it.
 inline constexpr size_t kPlatformKeySize = 32;
 inline constexpr char kPlatformKeyVariable[] = "BOOKSTORE_PLATFORM_KEY";
 
+// Selects whether load_platform_key() fails or creates the key file when it does not exist.
 enum class IfMissing { kRefuse, kMake };
 
-// The one secret of a platform: 64 hex digits, in BOOKSTORE_PLATFORM_KEY (which wins) or in a file
-// that only its owner may read (0600). kMake writes a new random one when there is no file; of two
-// processes that do so at once one wins and both get its key. Refused with one clear sentence:
-// a file that others may read, another owner, bytes that are not such a key.
+// Loads the platform key, as 64 hex digits, from BOOKSTORE_PLATFORM_KEY if that is set, and
+// otherwise from `file`. With IfMissing::kCreate, a missing file is created with a random key;
+// concurrent callers all get the same key. Returns FAILED_PRECONDITION if the key is missing or
+// malformed, or if the file is accessible to other users or is owned by neither this user nor root.
 absl::StatusOr<Secret> load_platform_key(const std::filesystem::path& file, IfMissing if_missing);
 
 // Durably writes a new random key to `file` with mode 0600. If the file exists, keeps it and
 // returns OK. Returns FAILED_PRECONDITION if it cannot be written. Concurrent calls are safe.
 absl::Status create_key_file(const std::filesystem::path& file);
 
-// Any other secret of this form (an operator's token): from the file alone, never made.
+// Loads another secret in the same format, such as the admin token. Applies the same file checks as
+// load_platform_key(), but ignores the environment and never creates the file.
 absl::StatusOr<Secret> load_key_file(const std::filesystem::path& file);
-// 64 hex digits; a line end after them is ignored.
+// Parses 64 hex digits with an optional trailing newline. Returns nullopt for any other input.
 std::optional<Secret> parse_key(std::string_view text);
 
-// A 32-byte key for one purpose ("vault", "key scope", …), by HKDF.
+// Derives a 32-byte key for one purpose, such as "vault" or "key scope", with HKDF.
 Secret derive_key(const Secret& platform_key, std::string_view purpose);
 
-// What the database keeps to notice a process with another key: tells nothing about the key.
+// Returns a fingerprint that reveals nothing about the key. The database stores it to detect a
+// process that was started with a different key.
 std::string key_check_value(const Secret& platform_key);
 
 }  // namespace bookstore::crypto

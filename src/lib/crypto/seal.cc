@@ -30,7 +30,7 @@ int length(std::string_view bytes) {
 
 std::string random_bytes(size_t size) {
   std::string bytes(size, '\0');
-  BOOKSTORE_CHECK(RAND_bytes(out(bytes), static_cast<int>(size)) == 1, "no randomness");
+  BOOKSTORE_CHECK(RAND_bytes(out(bytes), static_cast<int>(size)) == 1, "RAND_bytes failed");
   return bytes;
 }
 
@@ -55,7 +55,7 @@ std::string seal_with_nonce(std::string_view key, std::string_view nonce, std::s
     ok = ok && EVP_EncryptUpdate(cipher.get(), out(sealed, kAesNonceSize), &done, in(plain),
                                  length(plain)) == 1;
   }
-  unsigned char nothing[kAesTagSize];  // GCM writes no last block
+  unsigned char nothing[kAesTagSize];  // GCM produces no output in the final step.
   ok = ok && EVP_EncryptFinal_ex(cipher.get(), nothing, &done) == 1 &&
        EVP_CIPHER_CTX_ctrl(cipher.get(), EVP_CTRL_GCM_GET_TAG, kAesTagSize,
                            out(sealed, kAesNonceSize + plain.size())) == 1;
@@ -67,7 +67,7 @@ absl::StatusOr<Secret> open(std::string_view key, std::string_view sealed,
                             std::string_view associated) {
   BOOKSTORE_CHECK(key.size() == kAesKeySize);
   if (sealed.size() < kAesNonceSize + kAesTagSize) {
-    return absl::DataLossError("sealed bytes are too short");
+    return absl::DataLossError("ciphertext is too short");
   }
   const std::string_view nonce = sealed.substr(0, kAesNonceSize);
   std::string tag(sealed.substr(sealed.size() - kAesTagSize));
@@ -90,8 +90,8 @@ absl::StatusOr<Secret> open(std::string_view key, std::string_view sealed,
       "AES-GCM failed");
   unsigned char nothing[kAesTagSize];
   if (EVP_DecryptFinal_ex(cipher.get(), nothing, &done) != 1) {
-    secure_zero(plain);  // nobody may use what was not proven
-    return absl::DataLossError("sealed bytes were changed, or are of another key or owner");
+    secure_zero(plain);  // Unauthenticated plaintext must not be used.
+    return absl::DataLossError("decryption failed: wrong key, wrong associated data or corrupt ciphertext");
   }
   return Secret(std::move(plain));
 }

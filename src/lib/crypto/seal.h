@@ -8,23 +8,26 @@
 
 namespace bookstore::crypto {
 
+// Authenticated encryption with AES-256-GCM (NIST SP 800-38D). Sizes are in bytes. All functions
+// are thread-safe.
 inline constexpr size_t kAesKeySize = 32;
 inline constexpr size_t kAesNonceSize = 12;
 inline constexpr size_t kAesTagSize = 16;
 
-// AES-256-GCM (NIST SP 800-38D) under a fresh random nonce: nonce, ciphertext, tag. `associated`
-// is not stored but must be the same at open(): what the bytes belong to. `key` has 32 bytes; at
-// most 2^32 seals under one key.
+// Encrypts `plaintext` with a random nonce and returns the nonce, ciphertext and tag concatenated.
+// `associated_data` is authenticated but not stored, and must be passed to open() unchanged. `key`
+// must have kAesKeySize bytes and may be used for at most 2^32 calls.
 std::string seal(std::string_view key, std::string_view plain, std::string_view associated);
-// The same with a nonce of 12 bytes that the caller has never used with this key.
+// Like seal(), but with a 12-byte nonce from the caller, who must never reuse it with this key.
 std::string seal_with_nonce(std::string_view key, std::string_view nonce, std::string_view plain,
                             std::string_view associated);
 
-// DATA_LOSS when key, associated data or any bit of `sealed` is not what it was.
+// Verifies and decrypts the output of seal(). Returns DATA_LOSS if the key or associated data
+// differ or `sealed` was modified.
 absl::StatusOr<Secret> open(std::string_view key, std::string_view sealed,
                             std::string_view associated);
 
-// Bytes of the kernel's generator by way of OpenSSL.
+// Returns `size` cryptographically secure random bytes from OpenSSL.
 std::string random_bytes(size_t size);
 
 }  // namespace bookstore::crypto

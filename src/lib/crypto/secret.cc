@@ -9,7 +9,7 @@ void secure_zero(void* memory, size_t size) {
 }
 
 void secure_zero(std::string& text) {
-  text.resize(text.capacity());  // what lies behind the end may be older secret bytes
+  text.resize(text.capacity());  // The unused capacity may hold earlier secrets.
   OPENSSL_cleanse(text.data(), text.size());
   text.clear();
 }

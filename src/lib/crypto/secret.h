@@ -6,20 +6,21 @@
 
 namespace bookstore::crypto {
 
-// Overwrites memory in a way that the compiler may not leave out.
+// Zeroes memory in a way that the compiler cannot optimise away.
 void secure_zero(void* memory, size_t size);
-// The same for the whole buffer of a string, which is empty afterwards.
+// Zeroes the whole capacity of `text`, then clears it.
 void secure_zero(std::string& text);
 
-// Compares without telling by its time where the difference is (sizes are no secret).
+// Compares two strings in a time that depends only on their sizes, which are not secret.
 bool equal_constant_time(std::string_view a, std::string_view b);
 
-// Bytes that are zeroed when they die: keys, card numbers. Move-only, so that no copy is made by
-// accident, and with no operator<< and no conversion, so that none is logged by accident.
+// Owns sensitive bytes, such as a key or a card number, and zeroes them on destruction. It is
+// move-only and has no operator<< or implicit conversion, which prevents accidental copies and
+// logging. Const methods are thread-safe.
 class Secret {
  public:
   Secret() = default;
-  // Takes the bytes over and zeroes what the move left behind (short strings are copied).
+  // Takes ownership of `bytes` and zeroes the source, because moving a short string copies it.
   explicit Secret(std::string&& bytes) : bytes_(std::move(bytes)) { secure_zero(bytes); }
   explicit Secret(std::string_view bytes) : bytes_(bytes) {}
   ~Secret() { secure_zero(bytes_); }
@@ -35,7 +36,7 @@ class Secret {
   Secret(const Secret&) = delete;
   Secret& operator=(const Secret&) = delete;
 
-  // The bytes themselves; the name is there to be seen in review.
+  // Returns a view of the bytes. The name makes each use easy to spot in code review.
   std::string_view reveal() const { return bytes_; }
   size_t size() const { return bytes_.size(); }
   bool empty() const { return bytes_.empty(); }

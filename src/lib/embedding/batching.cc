@@ -28,7 +28,7 @@ std::vector<Batch> plan_batches(std::span<const size_t> lengths, size_t tokens_m
 
 bool run_jobs(size_t count, size_t threads, const std::function<void(size_t)>& job,
               const std::function<bool(size_t done)>& tick) {
-  std::mutex mutex;  // guards what follows
+  std::mutex mutex;  // Guards the counters and `stopped`.
   std::condition_variable changed;
   size_t next = 0, done = 0, running = 0;
   bool stopped = false;

@@ -11,7 +11,7 @@
 namespace bookstore::embedding {
 namespace {
 
-RC_GTEST_PROP(Batching, EveryTextIsInOneBatchAndNoBatchIsOverTheBudget,
+RC_GTEST_PROP(Batching, PlacesEveryTextOnceWithinTokenBudget,
               (std::vector<uint8_t> given, uint8_t budget)) {
   const std::vector<size_t> lengths(given.begin(), given.end());
   std::set<size_t> seen;
@@ -30,7 +30,7 @@ RC_GTEST_PROP(Batching, EveryTextIsInOneBatchAndNoBatchIsOverTheBudget,
   RC_ASSERT(seen.size() == lengths.size());
 }
 
-RC_GTEST_PROP(Batching, NoTwoNeighboursWouldFitInOneBatch,
+RC_GTEST_PROP(Batching, StartsNewBatchOnlyWhenBudgetIsExceeded,
               (std::vector<uint8_t> given, uint8_t budget)) {
   const std::vector<size_t> lengths(given.begin(), given.end());
   const auto batches = plan_batches(lengths, budget);
@@ -41,7 +41,7 @@ RC_GTEST_PROP(Batching, NoTwoNeighboursWouldFitInOneBatch,
   }
 }
 
-TEST(Jobs, EachRunsOnceWhateverTheNumberOfThreads) {
+TEST(Jobs, RunsEachJobOnceForAnyThreadCount) {
   for (const size_t threads : {0, 1, 2, 7, 64}) {
     for (const size_t count : {0, 1, 2, 50}) {
       std::vector<std::atomic<int>> runs(count);
@@ -59,9 +59,9 @@ TEST(Jobs, EachRunsOnceWhateverTheNumberOfThreads) {
   }
 }
 
-// Job n waits for tick(n), so that the worker is at most two jobs ahead of the ticks: one that
-// waits and one that it began before the caller could note the refusal.
-TEST(Jobs, NoneStartsAfterTheTickSaidStop) {
+// Job n waits for on_progress(n), so the worker is at most two jobs ahead of the callback: one that
+// is waiting and one that started before the cancellation was recorded.
+TEST(Jobs, StartsNoJobAfterCancellation) {
   constexpr size_t kStopAt = 3;
   std::atomic<size_t> started = 0, ticked = 0;
   EXPECT_FALSE(run_jobs(

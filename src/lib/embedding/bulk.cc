@@ -9,11 +9,11 @@
 namespace bookstore::embedding {
 namespace {
 
-// Texts that are tokenised and sorted together: enough that one batch's texts are of one length,
-// and a bound for the ids in memory (1 kB a text).
+// Number of texts that are tokenized and sorted together. Large enough that each batch holds texts
+// of similar length; also bounds the memory for token ids (1 kB per text).
 constexpr size_t kWindowTexts = 4096;
 
-// One job a batch: its texts through the network, its vectors to their places.
+// Encodes `texts` into `out` with one job per batch. Returns false if cancelled.
 bool encode_window(const Model& model, std::span<const std::string> texts, size_t threads,
                    std::span<std::vector<float>> out, const std::function<bool(size_t)>& tick) {
   std::vector<std::vector<TokenId>> ids(texts.size());
@@ -54,7 +54,7 @@ absl::StatusOr<std::vector<std::vector<float>>> encode_all(
                       std::span(vectors).subspan(first, count), [&](size_t done) {
                         return progress == nullptr || progress({first + done, texts.size()});
                       });
-    if (!all) return absl::CancelledError("stopped before all texts were encoded");
+    if (!all) return absl::CancelledError("cancelled before all texts were encoded");
   }
   model.release_pages();
   return vectors;

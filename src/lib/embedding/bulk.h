@@ -11,20 +11,23 @@
 
 namespace bookstore::embedding {
 
+// Progress of encode_all().
 struct BulkProgress {
-  size_t done;   // texts whose vectors are there
-  size_t total;  // texts given
+  size_t done;  // Texts encoded so far.
+  size_t total;  // Texts passed in.
 };
 
-// The vectors of many texts, in the order of the texts: the same values as Model::encode, up to
-// rounding. Computes on `threads` threads of its own (at least one) beside the waiting caller; each
-// takes a batch of texts of about one length at a time, the longest first.
+// Encodes many texts in parallel, for bulk imports (VectorLoader). Returns one vector per text,
+// in input order, equal to Model::encode() up to rounding. Starts `threads` threads (at least one)
+// and blocks the caller. Each thread takes one batch of texts of similar length at a time, longest
+// first.
 //
-// `progress` is called on the caller's thread after batches, some ten times a second per core at
-// most; false from it gives Cancelled once the batches under way are done. It may be null.
-// Memory: four bytes a number of the result, 1.5 kB a text for MiniLM, and about 5 MB a thread; who
-// has millions of texts hands over some thousands at a time. Any thread may call; calls at once
-// share nothing but the model.
+// `progress` may be null. It is called on the calling thread after batches, at most about ten times
+// per second per core. If it returns false, the result is Cancelled once the batches in flight have
+// finished.
+//
+// Needs 4 bytes per output element (1.5 kB per text for MiniLM) and about 5 MB per thread, so pass
+// millions of texts a few thousand at a time. Thread-safe; concurrent calls share only the model.
 absl::StatusOr<std::vector<std::vector<float>>> encode_all(
     const Model& model, std::span<const std::string> texts, size_t threads,
     const std::function<bool(const BulkProgress&)>& progress = nullptr);

@@ -27,8 +27,8 @@ class Bulk : public testing::Test {
   const Model model_ = *Model::load_unpinned(tiny_.folder());
 };
 
-TEST_F(Bulk, GivesEachTextItsVectorWhateverTheThreads) {
-  // More than a window, so that one begins in the middle of the texts.
+TEST_F(Bulk, MatchesSingleEncodingForAnyThreadCount) {
+  // More than kWindowTexts, so that a second window starts in the middle of the input.
   const auto texts = short_random_texts(5'000);
   std::vector<std::vector<float>> wanted;
   for (size_t i = 0; i < texts.size(); i += 97) wanted.push_back(model_.encode(texts[i]));
@@ -44,7 +44,7 @@ TEST_F(Bulk, GivesEachTextItsVectorWhateverTheThreads) {
   }
 }
 
-TEST_F(Bulk, TellsEveryStepUpToTheLastText) {
+TEST_F(Bulk, ReportsMonotonicProgressUpToTotal) {
   const auto texts = short_random_texts(4'200);
   size_t told = 0;
   const auto vectors = encode_all(model_, texts, 2, [&](const BulkProgress& progress) {
@@ -57,7 +57,7 @@ TEST_F(Bulk, TellsEveryStepUpToTheLastText) {
   EXPECT_EQ(told, texts.size());
 }
 
-TEST_F(Bulk, StopsWhenItIsToldTo) {
+TEST_F(Bulk, IsCancelledWhenProgressCallbackReturnsFalse) {
   const auto texts = short_random_texts(4'200);
   size_t told = 0;
   const auto vectors = encode_all(model_, texts, 2, [&](const BulkProgress& progress) {
@@ -68,7 +68,7 @@ TEST_F(Bulk, StopsWhenItIsToldTo) {
   EXPECT_LT(told, texts.size());
 }
 
-TEST_F(Bulk, OfNothingIsNothing) {
+TEST_F(Bulk, ReturnsNoVectorsForEmptyInput) {
   const auto vectors = encode_all(model_, {}, 3);
   ASSERT_TRUE(vectors.ok());
   EXPECT_TRUE(vectors->empty());

@@ -16,16 +16,19 @@
 namespace bookstore::embedding {
 namespace {
 
-// A call of so many passes has mapped most of the word table (45 MB of MiniLM), which a query does
-// not need; mapping it again costs such a call a few milliseconds.
+// A call with at least this many passes has paged in most of the word embedding table (45 MB for
+// MiniLM), which queries do not need, so the pages are released afterwards. Paging them in again
+// costs such a call a few milliseconds.
 constexpr size_t kBulkPasses = 2;
-// Buffers kept for the next calls; more calls at once than this make their own and drop them.
+// Workspaces kept for reuse. Additional concurrent calls allocate and free their own.
 constexpr size_t kIdleWorkspacesMax = 4;
-// Columns that int8 keeps in fp32 after a norm: BERT has a few whose values are ten times the
-// others'. Four fused multiply-adds a number; eight bring nothing more that can be measured.
+// Number of LayerNorm output columns that stay in fp32 under int8. BERT has a few outlier columns
+// whose values are ten times larger than the rest. Each costs one fused multiply-add per output
+// element; eight columns gave no measurable gain over four.
 constexpr size_t kKeptColumns = 4;
 
-// Enough for all layers in any layout: columns are rounded up to a panel at most.
+// Returns an upper bound on the size of all layers' weights in any layout. A layout pads the
+// columns by at most one panel.
 size_t arena_bytes(const ModelConfig& config, Precision precision) {
   constexpr size_t kPanelMax = 64, kMatrices = 4;
   const auto numbers = [](size_t in, size_t out) { return in * (out + kPanelMax); };
@@ -38,12 +41,12 @@ size_t arena_bytes(const ModelConfig& config, Precision precision) {
 
 }  // namespace
 
-// Buffers of one running pass.
+// Buffers for one forward pass.
 struct Encoder::Workspace {
   std::vector<float> rows;     // [rows × width], the residual stream
   std::vector<float> middle;   // [rows × 3·width] and [rows × width], or [rows × inner_width]
-  std::vector<float> scratch;  // of attention
-  Linear::Scratch bytes;       // of int8 layers
+  std::vector<float> scratch;  // For attention.
+  Linear::Scratch bytes;  // For int8 layers.
 
   void grow(const ModelConfig& config, size_t row_count, size_t text_tokens_max) {
     const size_t middle_width = std::max(4 * config.width, config.inner_width);
@@ -56,7 +59,7 @@ struct Encoder::Workspace {
   }
 };
 
-// Finds tensors under the names that BERT checkpoints use.
+// Loads tensors by the names that BERT checkpoints use.
 class Encoder::Weights {
  public:
   Weights(const SafeTensors& tensors, Precision precision, WeightArena& arena)
@@ -71,7 +74,7 @@ class Encoder::Weights {
   }
 
   absl::StatusOr<Norm> norm(const std::string& name, uint64_t width) const {
-    // Checkpoints converted from TensorFlow say gamma and beta.
+    // Checkpoints converted from TensorFlow name these tensors gamma and beta.
     const bool old_names = tensors_.find(prefix_ + name + ".gamma") != nullptr;
     BOOKSTORE_ASSIGN_OR_RETURN(const auto weight,
                                get(name + (old_names ? ".gamma" : ".weight"), {width}));
@@ -80,7 +83,7 @@ class Encoder::Weights {
     return Norm{{weight.begin(), weight.end()}, {bias.begin(), bias.end()}};
   }
 
-  // `before`: whose output is the layer's input, if it is a norm's.
+  // `input_norm` is the LayerNorm that produces this layer's input, or null.
   absl::StatusOr<LinearPtr> linear(const std::string& name, const Linear::Shape& shape,
                                    const Norm* before) const {
     BOOKSTORE_ASSIGN_OR_RETURN(const auto weight, get(name + ".weight", {shape.out, shape.in}));
@@ -88,7 +91,7 @@ class Encoder::Weights {
     return make_linear(shape, weight, bias, before);
   }
 
-  // Query, key and value as one layer: one product instead of three.
+  // Fuses the query, key and value projections into one matrix multiplication.
   absl::StatusOr<LinearPtr> qkv(const std::string& name, uint64_t width, const Norm& before) const {
     std::vector<float> weight, bias;
     for (const char* part : {"query", "key", "value"}) {
@@ -128,7 +131,8 @@ class Encoder::Weights {
     return make_byte_linear(shape, weight, bias, kept, arena_);
   }
 
-  // The columns in which a norm's output can be largest: what it normalises is rarely beyond 4.
+  // Returns the columns in which the LayerNorm's output can be largest, assuming that normalised
+  // values rarely exceed 4.
   static std::vector<size_t> largest_columns(const Norm& norm) {
     const auto reach = [&](size_t column) {
       return 4 * std::abs(norm.weight[column]) + std::abs(norm.bias[column]);
@@ -175,7 +179,7 @@ absl::StatusOr<Encoder> Encoder::make(const ModelConfig& config, Precision preci
     BOOKSTORE_ASSIGN_OR_RETURN(auto layer, weights.layer(index, config, before));
     encoder.layers_.push_back(std::move(layer));
   }
-  // The layers are copied now; of the mapped pages only the embedding rows that are used come back.
+  // The layer weights have been copied. Only the embedding rows in use will be paged in again.
   encoder.file_.release_pages();
   return encoder;
 }

@@ -18,32 +18,34 @@
 
 namespace bookstore::embedding {
 
-// The BERT network with pooling and, where the model has it, L2 normalising, in fp32
-// or with linear layers in int8.
+// BERT encoder with pooling and optional L2 normalisation, used by Model. Runs in fp32, or with
+// int8 linear layers.
 //
-// Tokens of several texts lie one after another in one matrix, so that no row is padding and each
-// linear layer is one product; only attention looks at one text at a time. The three embedding
-// tables are read where they lie in the mapped file, everything else is copied once.
-// Any thread; a call computes on the calling thread alone.
+// The tokens of several texts are packed into one matrix without padding, so each linear layer is
+// one matrix multiplication. Only attention runs per text. The three embedding tables are read
+// directly from the mapped file; all other weights are copied at load time.
+//
+// Thread-safe. Each call computes on the calling thread only.
 class Encoder {
  public:
-  // Takes the weights from `file`, which it keeps. InvalidArgument when a tensor that `config` asks
-  // for is missing or has another shape.
+  // Builds the encoder from a safetensors `file` and takes ownership of it. Returns InvalidArgument
+  // if a tensor that `config` requires is missing or has the wrong shape.
   static absl::StatusOr<Encoder> make(const ModelConfig& config, Precision precision,
                                       MappedFile file);
   Encoder(Encoder&&) noexcept;
   ~Encoder();
 
-  // One vector a text. Each text has 1 … positions ids below the vocabulary's size (CHECKed).
+  // Returns one vector per text. CHECKs that each text has 1 to max_position_embeddings token ids,
+  // all below vocab_size.
   std::vector<std::vector<float>> encode(std::span<const std::vector<TokenId>> texts) const;
 
-  // Gives back the pages of the embedding table that many texts have mapped (45 MB of MiniLM); what
-  // is needed again is read again. Any thread, at any time.
+  // Releases the resident pages of the embedding tables (up to 45 MB for MiniLM). They are paged in
+  // again on demand. Safe to call concurrently with encode().
   void release_pages() const { file_.release_pages(); }
 
   const ModelConfig& config() const { return config_; }
-  // The instruction sets in use, for the log: "avx512, brg:avx512_core", "avx512, int8
-  // avx512_vnni".
+  // Returns the instruction sets in use, for logging. Examples: "avx512, brg:avx512_core" and
+  // "avx512, int8 avx512_vnni".
   std::string implementation() const;
 
  private:
@@ -72,12 +74,12 @@ class Encoder {
   ModelConfig config_;
   Precision precision_;
   const Kernels* kernels_;
-  MappedFile file_;  // holds what the three spans point to
+  MappedFile file_;  // Backs the three spans below.
   std::span<const float> words_, positions_, token_type_;
   Norm embedding_norm_;
-  WeightArena arena_;  // holds what the layers point to
+  WeightArena arena_;  // Backs the weights of layers_.
   std::vector<Layer> layers_;
-  std::unique_ptr<std::mutex> mutex_;  // guards idle_
+  std::unique_ptr<std::mutex> mutex_;  // Guards idle_.
   mutable std::vector<std::unique_ptr<Workspace>> idle_;
 };
 

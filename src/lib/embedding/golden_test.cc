@@ -15,7 +15,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// The folder that an environment variable names, else the first of `defaults` that is there.
+// Returns the folder named by the environment variable, or else the first of `defaults` that
+// contains `file`.
 std::optional<fs::path> find_folder(const char* variable,
                                     std::initializer_list<const char*> defaults, const char* file) {
   if (const char* named = std::getenv(variable); named != nullptr && *named != '\0') return named;
@@ -54,7 +55,8 @@ double cosine(const std::vector<float>& a, const std::vector<double>& b) {
   return dot / std::sqrt(aa * bb);
 }
 
-// What the reference implementation gave for the real model. The texts are not ours to tune to.
+// Compares the real model with the output of the reference implementation. The texts come from
+// outside the project and must not be used for tuning.
 class Golden : public testing::Test {
  protected:
   void SetUp() override {
@@ -77,7 +79,7 @@ class Golden : public testing::Test {
   std::vector<GoldenLine> lines_;
 };
 
-TEST_F(Golden, EveryTextHasTheSameIdsAndTheSameVector) {
+TEST_F(Golden, TokenIdsAndVectorsMatchReference) {
   constexpr double kCosineMin = 0.99999;
   double worst = 1;
   for (const GoldenLine& line : lines_) {
@@ -91,7 +93,7 @@ TEST_F(Golden, EveryTextHasTheSameIdsAndTheSameVector) {
   std::cout << "smallest cosine: 1 - " << 1 - worst << "\n";
 }
 
-TEST_F(Golden, ABatchGivesTheVectorsOfItsTexts) {
+TEST_F(Golden, BatchEncodingMatchesReference) {
   std::vector<std::string> texts;
   for (const GoldenLine& line : lines_) texts.push_back(line.text);
   const auto vectors = model_->encode(texts, SpecialTokens::kAsIds);
@@ -101,8 +103,8 @@ TEST_F(Golden, ABatchGivesTheVectorsOfItsTexts) {
   }
 }
 
-// The floor that int8 is published with (docs/measurements/embeddings.md).
-TEST_F(Golden, Int8StaysNear) {
+// Checks the accuracy that docs/measurements/embeddings.md documents for int8.
+TEST_F(Golden, Int8MeetsDocumentedCosineSimilarity) {
   const auto model = Model::load(model_folder_, kAllMiniLmL6V2, Precision::kInt8);
   ASSERT_TRUE(model.ok()) << model.status();
   EXPECT_EQ(model->revision(), model_->revision().substr(0, model_->revision().rfind('.')) +

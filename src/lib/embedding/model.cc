@@ -11,35 +11,36 @@
 namespace bookstore::embedding {
 namespace {
 
-// Part of the revision: counts the changes of tokenising, network or pooling that move vectors.
+// Part of the revision. Increment it when a change to the tokenizer, encoder or pooling changes the
+// vectors.
 constexpr int kPipelineVersion = 2;
 constexpr size_t kRevisionHashLength = 12;
-// Of a folder that says nothing of lengths.
+// Sequence length for a model whose files do not specify one.
 constexpr size_t kTokensMaxUnsaid = 256;
 
 absl::Status check_vocabulary(const Vocabulary& vocabulary, const ModelConfig& config) {
   if (vocabulary.size() <= config.vocabulary) return absl::OkStatus();
   return absl::InvalidArgumentError(absl::StrCat("the vocabulary has ", vocabulary.size(),
-                                                 " tokens, config.json says ", config.vocabulary));
+                                                 " tokens, but vocab_size in config.json is ", config.vocabulary));
 }
 
-// What no hash covers: the files beside the manifest's.
+// Validates the settings from files that the manifest's checksums do not cover.
 absl::Status check_use(const ModelConfig& config, const ModelFiles::Texts& texts,
                        const Manifest& manifest) {
   const auto wrong = [&](const std::string& what) {
     return absl::FailedPreconditionError(
-        absl::StrCat(base::absl_view(manifest.name), " is not used like this: ", what,
-                     "; take that setting back, or start with --own-model to use it"));
+        absl::StrCat(base::absl_view(manifest.name), " has a non-standard setting: ", what,
+                     "; revert the setting, or start with --own-model to use it"));
   };
   if (texts.tokens_max != manifest.tokens_max) {
-    return wrong(absl::StrCat("texts are cut to ", texts.tokens_max, " tokens instead of ",
+    return wrong(absl::StrCat("texts are truncated to ", texts.tokens_max, " tokens instead of ",
                               manifest.tokens_max));
   }
   if (texts.options != TokenizerOptions()) {
-    return wrong("tokenizer_config.json wants case, accents or Chinese treated in another way");
+    return wrong("tokenizer_config.json changes the handling of case, accents or Chinese characters");
   }
-  if (config.pooling != Pooling::kMean) return wrong("the pooling is not the mean");
-  if (!config.unit_length) return wrong("modules.json has no Normalize");
+  if (config.pooling != Pooling::kMean) return wrong("the pooling mode is not mean");
+  if (!config.unit_length) return wrong("modules.json has no Normalize module");
   return absl::OkStatus();
 }
 
@@ -150,15 +151,15 @@ absl::StatusOr<Model> load_chosen(const ModelChoice& choice) {
   const auto precision = parse_precision(choice.precision);
   if (!precision) {
     return absl::InvalidArgumentError(
-        absl::StrCat("the precision is fp32 or int8, not '", choice.precision, "'"));
+        absl::StrCat("the precision must be fp32 or int8, not '", choice.precision, "'"));
   }
   auto model = choice.own ? Model::load_unpinned(choice.folder, VectorLength::kUnit, *precision)
                           : Model::load(choice.folder, kAllMiniLmL6V2, *precision);
   if (!model.ok() || choice.revision.empty() || model->revision() == choice.revision) return model;
   return absl::FailedPreconditionError(absl::StrCat(
-      "the model in ", choice.folder.string(), " is of revision ", model->revision(), ", not ",
+      "the model in ", choice.folder.string(), " has revision ", model->revision(), ", not ",
       choice.revision,
-      ": name the folder that has it, or the new revision to have all books embedded again"));
+      ": specify the folder of that revision, or the new revision to re-embed all books"));
 }
 
 }  // namespace bookstore::embedding

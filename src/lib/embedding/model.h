@@ -15,25 +15,26 @@
 
 namespace bookstore::embedding {
 
-// What the vectors of a model that was trained without a normalising module look like.
+// Selects the output of a model that has no Normalize module.
 enum class VectorLength {
-  kUnit,       // of length 1 all the same: the inner product is the cosine
-  kAsTrained,  // as the folder's modules leave them
+  kUnit,  // Normalise anyway, so that the inner product equals the cosine similarity.
+  kAsTrained,  // Apply only the modules in modules.json.
 };
 
-// Texts to vectors: a sentence-transformers BERT, run on the CPU.
-// Immutable after load(); any thread may call, and each call computes on its own thread alone.
+// A sentence-transformers BERT model that converts texts to embedding vectors on the CPU. Used by
+// the suggestions service, the catalogue import and the `embed` command.
+//
+// Immutable and thread-safe. Each call computes on the calling thread only.
 class Model {
  public:
-  // The model that the manifest names. FailedPrecondition with one sentence when a file, or what a
-  // file says about texts and pooling, is not the manifest's; NotFound and the like when one cannot
-  // be read.
+  // Loads the model pinned by `manifest`. Returns FailedPrecondition if a file or a tokenizer or
+  // pooling setting differs from the manifest, and NotFound or a similar status if a file cannot be
+  // read.
   static absl::StatusOr<Model> load(const std::filesystem::path& folder,
                                     const Manifest& manifest = kAllMiniLmL6V2,
                                     Precision precision = Precision::kFloat32);
-  // Any BERT sentence-transformers folder, for those who bring their own model: any WordPiece
-  // vocabulary, cased or not, mean or first-token pooling. InvalidArgument with one sentence for
-  // what is not supported.
+  // Loads any BERT sentence-transformers folder (--own-model): any WordPiece vocabulary, cased or
+  // uncased, with mean or CLS pooling. Returns InvalidArgument for unsupported models.
   static absl::StatusOr<Model> load_unpinned(const std::filesystem::path& folder,
                                              VectorLength length = VectorLength::kUnit,
                                              Precision precision = Precision::kFloat32);
@@ -41,34 +42,36 @@ class Model {
   Model& operator=(Model&&) noexcept;
   ~Model();
 
-  // One vector of width() a text, of length 1 (but see VectorLength). Special tokens that a text
-  // spells are text unless the caller says otherwise, which only comparisons with the reference do.
-  // On one core some 2.5 ms for a short query and 59 ms for 256 tokens. Texts are computed some 500
-  // tokens at a time, so the batch does not decide the memory.
+  // Returns one vector of dimension() floats per text, of unit length unless loaded with
+  // VectorLength::kAsTrained. By default, special tokens in a text are treated as plain text;
+  // kAsIds is only for comparisons with the reference implementation.
+  //
+  // Takes about 2.5 ms for a short query and 59 ms for 256 tokens on one core. Processes about 500
+  // tokens at a time, so working memory does not grow with the number of texts.
   std::vector<std::vector<float>> encode(std::span<const std::string> texts,
                                          SpecialTokens specials = SpecialTokens::kAsText) const;
   std::vector<float> encode(const std::string& text,
                             SpecialTokens specials = SpecialTokens::kAsText) const;
 
-  // The same for what tokenise() gave.
+  // Like encode(), but takes the output of tokenize().
   std::vector<std::vector<float>> encode_ids(std::span<const std::vector<TokenId>> texts) const;
 
-  // The ids that encode() feeds to the network: [CLS] … [SEP], at most tokens_max().
+  // Returns the token ids that encode() uses: [CLS] … [SEP], truncated to tokens_max().
   std::vector<TokenId> tokenise(std::string_view text,
                                 SpecialTokens specials = SpecialTokens::kAsText) const;
 
-  // For the end of a bulk run: gives back the pages of the embedding table that it has mapped.
+  // Releases the resident pages of the embedding tables. Call it after bulk encoding.
   void release_pages() const;
 
   size_t width() const;
   size_t tokens_max() const;
   const Tokenizer& tokenizer() const;
-  // Names the weights, the vocabulary and our way of using them. Vectors of two revisions are not
-  // comparable: it is stored beside each.
+  // Identifies the weights, vocabulary, precision and pipeline version. Store it with each vector,
+  // because vectors of different revisions are not comparable.
   const std::string& revision() const;
-  // What one token costs in the linear layers, where nearly all of the work is.
+  // Returns the floating-point operations per token in the linear layers, which dominate the cost.
   double linear_flops_per_token() const;
-  // Which instruction sets are used, for the log.
+  // Returns the instruction sets in use, for logging.
   std::string implementation() const;
 
  private:
@@ -78,15 +81,15 @@ class Model {
   std::unique_ptr<const Impl> impl_;
 };
 
-// Which model an operator wants.
+// Model selection from the command line.
 struct ModelChoice {
   std::filesystem::path folder;
-  bool own = false;                // any folder, not only the pinned model's
-  std::string revision;            // empty: any
-  std::string precision = "fp32";  // or "int8"
+  bool own = false;  // Accept any model, not only the pinned one (--own-model).
+  std::string revision;  // Required revision. Empty accepts any.
+  std::string precision = "fp32";  // "fp32" or "int8".
 };
-// InvalidArgument for another word as precision. FailedPrecondition with one sentence, too, when
-// the model is of another revision.
+// Loads the selected model. In addition to the errors of Model::load(), returns InvalidArgument for
+// an unknown precision and FailedPrecondition if the model's revision is not the required one.
 absl::StatusOr<Model> load_chosen(const ModelChoice& choice);
 
 }  // namespace bookstore::embedding

@@ -24,7 +24,7 @@ std::vector<std::string> random_texts(size_t count) {
   std::vector<std::string> texts;
   for (size_t i = 0; i < count; ++i) {
     std::string text;
-    // Lengths from nothing to past the cut, so that passes begin and end everywhere.
+    // Lengths range from empty to beyond the truncation limit, so that pass boundaries vary.
     for (size_t words = engine() % 300; words > 0; --words) {
       text += std::array{"a ", "book ", "shop", "s ", ". ", "unknown "}[engine() % 6];
     }
@@ -33,7 +33,7 @@ std::vector<std::string> random_texts(size_t count) {
   return texts;
 }
 
-// Within 2e-6 of the vector's length.
+// Expects each element to be within 2e-6 times the vector's L2 norm.
 void expect_near(const std::vector<float>& got, const std::vector<double>& wanted) {
   ASSERT_EQ(got.size(), wanted.size());
   double squares = 0;
@@ -47,7 +47,7 @@ void write_file(const fs::path& path, const std::string& bytes) {
   std::ofstream(path, std::ios::binary) << bytes;
 }
 
-TEST(Model, GivesTheVectorsOfPlainArithmeticUnderEveryNaming) {
+TEST(Model, MatchesReferenceForAllTensorNamingSchemes) {
   for (const auto names :
        {TinyModel::Names::kPlain, TinyModel::Names::kPrefixed, TinyModel::Names::kOld}) {
     const TinyModel tiny(names);
@@ -59,7 +59,7 @@ TEST(Model, GivesTheVectorsOfPlainArithmeticUnderEveryNaming) {
   }
 }
 
-TEST(Model, ABatchIsItsTextsOneByOne) {
+TEST(Model, BatchMatchesIndividualEncoding) {
   const TinyModel tiny;
   const auto model = Model::load_unpinned(tiny.folder());
   ASSERT_TRUE(model.ok()) << model.status();
@@ -74,7 +74,7 @@ TEST(Model, ABatchIsItsTextsOneByOne) {
   EXPECT_TRUE(model->encode(std::span<const std::string>()).empty());
 }
 
-TEST(Model, ThreadsDoNotDisturbEachOther) {
+TEST(Model, ConcurrentEncodingGivesIdenticalVectors) {
   const TinyModel tiny;
   const auto model = Model::load_unpinned(tiny.folder());
   ASSERT_TRUE(model.ok()) << model.status();
@@ -88,14 +88,14 @@ TEST(Model, ThreadsDoNotDisturbEachOther) {
   for (const auto& mine : got) EXPECT_EQ(mine, wanted);
 }
 
-// A folder as sentence-transformers writes it for a cased model that takes the first token.
+// A cased model with CLS pooling, in the folder layout that sentence-transformers writes.
 const TinyModel::Form kCasedForm = {.cased = true,
                                     .first_token = true,
                                     .unit_length = false,
                                     .transformer_path = "0_Transformer",
                                     .has_modules = true};
 
-TEST(Model, ObeysWhatTheFolderSaysOfTextsAndPooling) {
+TEST(Model, AppliesTokenizerAndPoolingConfig) {
   const TinyModel tiny(kCasedForm);
   const auto model = Model::load_unpinned(tiny.folder(), VectorLength::kAsTrained);
   ASSERT_TRUE(model.ok()) << model.status();
@@ -106,7 +106,7 @@ TEST(Model, ObeysWhatTheFolderSaysOfTextsAndPooling) {
   }
 }
 
-TEST(Model, VectorsAreOfUnitLengthUnlessAskedFor) {
+TEST(Model, NormalisesVectorsByDefault) {
   const TinyModel tiny(kCasedForm);
   const auto model = Model::load_unpinned(tiny.folder());
   ASSERT_TRUE(model.ok()) << model.status();
@@ -115,7 +115,7 @@ TEST(Model, VectorsAreOfUnitLengthUnlessAskedFor) {
   EXPECT_NEAR(squares, 1, 1e-6);
 }
 
-TEST(Model, UserTextCannotSpellSpecialTokens) {
+TEST(Model, TreatsSpecialTokensAsTextByDefault) {
   const TinyModel tiny;
   const auto model = Model::load_unpinned(tiny.folder());
   ASSERT_TRUE(model.ok()) << model.status();
@@ -125,7 +125,7 @@ TEST(Model, UserTextCannotSpellSpecialTokens) {
   EXPECT_NE(model->encode(text), model->encode(text, SpecialTokens::kAsIds));
 }
 
-TEST(Model, AnotherFileIsAnotherRevision) {
+TEST(Model, RevisionChangesWhenFileChanges) {
   const TinyModel tiny;
   const std::string before = Model::load_unpinned(tiny.folder())->revision();
   EXPECT_EQ(Model::load_unpinned(tiny.folder())->revision(), before);
@@ -135,7 +135,7 @@ TEST(Model, AnotherFileIsAnotherRevision) {
   EXPECT_EQ(model->tokens_max(), 64u);
 }
 
-TEST(Model, AnOperatorCanInsistOnARevision) {
+TEST(Model, LoadChosenEnforcesRequiredRevision) {
   const TinyModel tiny;
   const std::string revision = Model::load_unpinned(tiny.folder())->revision();
   EXPECT_TRUE(load_chosen({tiny.folder(), true, ""}).ok());
@@ -171,14 +171,14 @@ class PinnedModel : public testing::Test {
   std::array<std::string, 3> hashes_;
 };
 
-TEST_F(PinnedModel, LoadsWhatTheManifestNamesAndSaysItInTheRevision) {
+TEST_F(PinnedModel, LoadsMatchingFilesAndDerivesRevisionFromManifest) {
   const auto model = Model::load(tiny_.folder(), manifest());
   ASSERT_TRUE(model.ok()) << model.status();
   EXPECT_EQ(model->revision(), "tiny-" + hashes_[2].substr(0, 12) + ".2");
   EXPECT_EQ(model->width(), TinyModel::kWidth);
 }
 
-TEST_F(PinnedModel, RefusesAFileOfAnotherSizeOrContent) {
+TEST_F(PinnedModel, RejectsFileWithWrongSizeOrChecksum) {
   const fs::path vocab = tiny_.folder() / "vocab.txt";
   const std::string bytes = base::read_file(vocab).value();
   write_file(vocab, bytes + "x\n");
@@ -191,24 +191,24 @@ TEST_F(PinnedModel, RefusesAFileOfAnotherSizeOrContent) {
   expect_refused("vocab.txt", "SHA-256");
 }
 
-TEST_F(PinnedModel, SaysWhatDiffersWhereAPersonCanSeeIt) {
+TEST_F(PinnedModel, ReportsDimensionMismatch) {
   const fs::path config = tiny_.folder() / "config.json";
   std::string bytes = base::read_file(config).value();
   bytes.replace(bytes.find("\"hidden_size\":64"), 16, "\"hidden_size\":128");
   write_file(config, bytes);
   expect_refused("config.json",
-                 "its vectors are 128 wide instead of 64; put that model's own files");
+                 "its hidden_size is 128 instead of 64; restore the original file");
 }
 
-// No hash covers these files: they need not be there, and must not say anything else.
-TEST_F(PinnedModel, RefusesToBeUsedInAnotherWay) {
+// No checksum covers these files. They are optional, but must not change any setting.
+TEST_F(PinnedModel, RejectsNonStandardSettings) {
   const auto expect_use_refused = [&](const char* file, const char* json, const char* why) {
     write_file(tiny_.folder() / file, json);
     expect_refused("tiny", why);
     fs::remove(tiny_.folder() / file);
   };
   expect_use_refused("sentence_bert_config.json", R"({"max_seq_length":128})",
-                     "texts are cut to 128 tokens instead of 256");
+                     "texts are truncated to 128 tokens instead of 256");
   expect_use_refused("tokenizer_config.json", R"({"do_lower_case":false})", "case, accents");
   expect_use_refused("modules.json",
                      R"([{"type":"sentence_transformers.models.Transformer","path":""},
@@ -217,12 +217,12 @@ TEST_F(PinnedModel, RefusesToBeUsedInAnotherWay) {
   EXPECT_TRUE(load().ok());
 }
 
-TEST_F(PinnedModel, RefusesAMissingFile) {
+TEST_F(PinnedModel, RejectsMissingFile) {
   fs::remove(tiny_.folder() / "model.safetensors");
   EXPECT_EQ(load().code(), absl::StatusCode::kNotFound);
 }
 
-TEST(UnpinnedModel, RefusesFilesThatDoNotFitEachOther) {
+TEST(UnpinnedModel, RejectsUnsupportedOrInconsistentConfig) {
   const TinyModel tiny;
   const std::string good = base::read_file(tiny.folder() / "config.json").value();
   const auto with = [&](const std::string& from, const std::string& to) {

@@ -6,7 +6,7 @@ namespace bookstore::embedding {
 
 std::vector<float> VectorCache::get(std::string_view revision, const std::string& text,
                                     const Compute& compute) {
-  // No revision has a zero byte, so no two pairs share a key.
+  // Revisions contain no NUL byte, so the key is unambiguous.
   std::string key(revision);
   key += '\0';
   key += text;
@@ -27,7 +27,7 @@ std::vector<float> VectorCache::get(std::string_view revision, const std::string
 
 void VectorCache::keep(Entry entry) {
   const std::lock_guard lock(mutex_);
-  if (by_key_.contains(entry.key)) return;  // another thread was first
+  if (by_key_.contains(entry.key)) return;  // Another thread inserted it first.
   if (entry.bytes() > limits_.bytes_max || limits_.entries_max == 0) return;
   while (entries_.size() >= limits_.entries_max ||
          counters_.bytes + entry.bytes() > limits_.bytes_max) {

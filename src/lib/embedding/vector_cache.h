@@ -12,19 +12,19 @@
 
 namespace bookstore::embedding {
 
-// Vectors of texts that were asked for lately: shoppers ask for the same few things, and a vector
-// costs milliseconds. By model revision and text, byte for byte. What was used longest ago goes
-// when a limit is reached. Any thread; two threads that ask for a new text at once both compute it.
+// LRU cache of embeddings, keyed by model revision and exact text. Used for search queries, which
+// repeat often and take milliseconds to embed. Thread-safe. Concurrent misses on the same key each
+// compute the vector.
 class VectorCache {
  public:
   struct Limits {
     size_t entries_max = 4'096;
-    size_t bytes_max = 16u << 20;   // of keys and vectors
-    size_t text_bytes_max = 1'024;  // longer texts are computed each time: they do not come twice
+    size_t bytes_max = 16u << 20;  // Total size of keys and vectors.
+    size_t text_bytes_max = 1'024;  // Longer texts rarely repeat and are not cached.
   };
   struct Counters {
     uint64_t hits = 0;
-    uint64_t misses = 0;  // each computed a vector
+    uint64_t misses = 0;
     uint64_t evictions = 0;
     size_t entries = 0;
     size_t bytes = 0;
@@ -33,7 +33,8 @@ class VectorCache {
 
   explicit VectorCache(const Limits& limits) : limits_(limits) {}
 
-  // `compute` runs on the calling thread, without a lock.
+  // Returns the cached vector. On a miss, calls `compute` on the calling thread, without holding
+  // the lock, and caches the result.
   std::vector<float> get(std::string_view revision, const std::string& text,
                          const Compute& compute);
   Counters counters() const;
@@ -49,10 +50,11 @@ class VectorCache {
   void keep(Entry entry);
 
   const Limits limits_;
-  mutable std::mutex mutex_;                                                 // guards what follows
-  std::list<Entry> entries_;                                                 // the last used first
-  std::unordered_map<std::string_view, std::list<Entry>::iterator> by_key_;  // keys in entries_
-  Counters counters_;  // .bytes is the sum over entries_
+  mutable std::mutex mutex_;  // Guards the members below.
+  std::list<Entry> entries_;  // Most recently used first.
+  // The keys point into entries_.
+  std::unordered_map<std::string_view, std::list<Entry>::iterator> by_key_;
+  Counters counters_;  // `bytes` is the sum over entries_.
 };
 
 }  // namespace bookstore::embedding

@@ -10,7 +10,7 @@
 namespace bookstore::embedding {
 namespace {
 
-// A vector that tells of which text and revision it is.
+// Returns a vector that is unique to the revision and text.
 std::vector<float> vector_of(std::string_view revision, const std::string& text) {
   std::vector<float> vector;
   for (const char letter : revision) vector.push_back(static_cast<float>(letter));
@@ -24,8 +24,8 @@ std::vector<float> ask(VectorCache& cache, const std::string& revision, const st
                    [&](const std::string& given) { return vector_of(revision, given); });
 }
 
-// The model is the list of keys, the last used first.
-RC_GTEST_PROP(VectorCache, IsAListOfTheLastUsed, (std::vector<uint8_t> asked, uint8_t limit)) {
+// The reference model is a list of keys, most recently used first.
+RC_GTEST_PROP(VectorCache, MatchesLruReferenceModel, (std::vector<uint8_t> asked, uint8_t limit)) {
   const size_t entries_max = limit % 8;
   VectorCache cache({.entries_max = entries_max});
   std::vector<int> model;
@@ -47,7 +47,7 @@ RC_GTEST_PROP(VectorCache, IsAListOfTheLastUsed, (std::vector<uint8_t> asked, ui
   RC_ASSERT(cache.counters().misses == asked.size() - hits);
 }
 
-RC_GTEST_PROP(VectorCache, HoldsNoMoreBytesThanItMay, (std::vector<std::string> texts)) {
+RC_GTEST_PROP(VectorCache, StaysWithinByteLimit, (std::vector<std::string> texts)) {
   VectorCache cache({.bytes_max = 200, .text_bytes_max = 40});
   for (const std::string& text : texts) {
     RC_ASSERT(ask(cache, "r", text) == vector_of("r", text));
@@ -57,7 +57,7 @@ RC_GTEST_PROP(VectorCache, HoldsNoMoreBytesThanItMay, (std::vector<std::string> 
   RC_ASSERT(counters.hits + counters.misses == texts.size());
 }
 
-TEST(VectorCache, ALongTextIsComputedEachTime) {
+TEST(VectorCache, DoesNotCacheLongText) {
   VectorCache cache({.text_bytes_max = 3});
   ask(cache, "r", "four");
   ask(cache, "r", "four");
@@ -65,7 +65,7 @@ TEST(VectorCache, ALongTextIsComputedEachTime) {
   EXPECT_EQ(cache.counters().entries, 0u);
 }
 
-TEST(VectorCache, ThreadsGetTheVectorOfTheirText) {
+TEST(VectorCache, ConcurrentLookupsReturnCorrectVectors) {
   VectorCache cache({.entries_max = 5});
   {
     std::vector<std::jthread> threads;

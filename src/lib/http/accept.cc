@@ -14,7 +14,7 @@ std::string_view trim(std::string_view text) {
   return text.substr(first, text.find_last_not_of(" \t") - first + 1);
 }
 
-// The part before `separator`, trimmed; takes it off `text`.
+// Removes everything up to and including `separator` from `text`, and returns that part trimmed.
 std::string_view next_part(std::string_view& text, char separator) {
   const size_t end = std::min(text.find(separator), text.size());
   const std::string_view part = trim(text.substr(0, end));
@@ -29,7 +29,7 @@ bool same(std::string_view a, std::string_view b) {
   });
 }
 
-// 0: does not match; 1: "*/*", 2: "text/*", 3: the type itself.
+// Returns 0 if `range` does not match `type`, 1 for "*/*", 2 for "text/*" and 3 for an exact match.
 int closeness(std::string_view range, std::string_view type) {
   if (range == "*/*") return 1;
   const size_t slash = type.find('/');
@@ -39,8 +39,8 @@ int closeness(std::string_view range, std::string_view type) {
   return same(range, type) ? 3 : 0;
 }
 
-// What q says among the parameters of a range; 0 is what is not to be sent. A q that cannot be read
-// is as good as none.
+// Returns the q value in the parameters of a range, where 0 means not acceptable. A missing or
+// malformed q counts as 1.
 double weight_of(std::string_view parameters) {
   double weight = 1;
   while (!parameters.empty()) {

@@ -10,13 +10,13 @@ bool accepts(const std::string& accept,
   return acceptable({{"Accept", accept}}, types);
 }
 
-TEST(Accept, NothingSaidIsEverythingAccepted) {
+TEST(Accept, MissingOrEmptyHeaderAcceptsEverything) {
   EXPECT_TRUE(acceptable({}, {"application/json"}));
   EXPECT_TRUE(accepts(""));
   EXPECT_TRUE(accepts(" , "));
 }
 
-TEST(Accept, ARangeMatchesItsTypes) {
+TEST(Accept, RangeMatchesOnlyItsMediaTypes) {
   for (const char* accept : {"*/*", "application/*", "application/json", "APPLICATION/JSON",
                              "text/html, application/json;q=0.1", "text/html,*/*;q=0.8",
                              "application/json; charset=utf-8"}) {
@@ -28,7 +28,7 @@ TEST(Accept, ARangeMatchesItsTypes) {
   }
 }
 
-TEST(Accept, TheClosestRangeDecides) {
+TEST(Accept, MostSpecificRangeWins) {
   EXPECT_FALSE(accepts("*/*, application/json;q=0"));
   EXPECT_FALSE(accepts("application/json; q=0.000, application/*"));
   EXPECT_TRUE(accepts("application/*;q=0, application/json"));
@@ -36,13 +36,13 @@ TEST(Accept, TheClosestRangeDecides) {
   EXPECT_TRUE(accepts("application/json;q=0.001"));
 }
 
-TEST(Accept, OneOfSeveralTypesIsEnoughAndFieldsAdd) {
+TEST(Accept, AnyTypeInAnyHeaderFieldMatches) {
   EXPECT_TRUE(accepts("text/plain", {"application/json", "text/plain"}));
   EXPECT_TRUE(
       acceptable({{"Accept", "text/html"}, {"accept", "application/json"}}, {"application/json"}));
 }
 
-TEST(Accept, GzipIsForWhoAsksForIt) {
+TEST(Accept, GzipIsUsedOnlyWhenRequested) {
   const auto wants = [](const std::string& codings) {
     return wants_gzip({{"Accept-Encoding", codings}});
   };

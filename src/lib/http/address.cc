@@ -6,7 +6,7 @@
 namespace bookstore::http {
 namespace {
 
-constexpr size_t kHostLengthMax = 253;  // of a DNS name
+constexpr size_t kHostLengthMax = 253;  // The limit for DNS names.
 
 bool valid_name(std::string_view host) {
   return !host.empty() && host.size() <= kHostLengthMax &&

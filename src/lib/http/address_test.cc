@@ -5,7 +5,7 @@
 namespace bookstore::http {
 namespace {
 
-TEST(Address, HostAndPortAreRead) {
+TEST(Address, ParsesHostAndPort) {
   const auto address = parse_address("db.internal:7104");
   ASSERT_TRUE(address);
   EXPECT_EQ(address->host, "db.internal");
@@ -14,7 +14,7 @@ TEST(Address, HostAndPortAreRead) {
   EXPECT_EQ(parse_address("0.0.0.0:0")->port, 0);
 }
 
-TEST(Address, AnythingElseIsRefused) {
+TEST(Address, RejectsMalformedAddresses) {
   for (const char* text :
        {"", ":", "localhost", "localhost:", ":80", "localhost:65536", "localhost:-1",
         "localhost:8x", "::1:80", "[::1:80", "a b:1", "http://x:80", "localhost: 80"}) {

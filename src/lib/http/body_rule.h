@@ -7,8 +7,9 @@
 
 namespace bookstore::http {
 
-// How many bytes a request may bring, judged by its header before any of its body is kept; 0: as
-// many as every other. In chunks it brings no more than the others.
+// Raises the body size limit for selected requests. It is called with the request line and headers,
+// before the body is buffered, and returns the limit in bytes, or 0 to keep the server's default.
+// Chunked bodies always have the default limit.
 using BodyRule = std::function<size_t(const Request&)>;
 
 }  // namespace bookstore::http

@@ -1,4 +1,4 @@
-// What browsers, old proxies and phones need from the server, over real sockets.
+// Tests the server's compatibility with browsers, old proxies and phones over real sockets.
 #include <arpa/inet.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -50,7 +50,7 @@ class BrowsersTest : public ::testing::Test {
     EXPECT_TRUE(response.ok()) << base::describe(response.status());
     return response.ok() ? *response : Response{.status = 0};
   }
-  // All that comes until the server closes.
+  // Sends raw bytes and returns everything received until the server closes the connection.
   std::string say(const std::string& bytes) {
     const int fd = socket(AF_INET, SOCK_STREAM, 0);
     sockaddr_in address{};
@@ -76,7 +76,7 @@ class BrowsersTest : public ::testing::Test {
   int port_ = 0;
 };
 
-TEST_F(BrowsersTest, APageAsksFirstAndMayThenOrder) {
+TEST_F(BrowsersTest, PreflightAllowsCrossOriginPost) {
   start();
   const Response may = ask("OPTIONS", "/order",
                            {{"Origin", kPage},
@@ -99,14 +99,14 @@ TEST_F(BrowsersTest, APageAsksFirstAndMayThenOrder) {
               HasSubstr("Location"));
 }
 
-TEST_F(BrowsersTest, OptionsOfAProgramSaysNothingOfPages) {
+TEST_F(BrowsersTest, PlainOptionsResponseHasNoPreflightHeaders) {
   start();
   const Response options = ask("OPTIONS", "/order");
   EXPECT_EQ(options.headers.get("Allow"), "OPTIONS, POST");
   EXPECT_FALSE(options.headers.has("Access-Control-Allow-Methods"));
 }
 
-TEST_F(BrowsersTest, APageMayReadWhyItWasRefused) {
+TEST_F(BrowsersTest, ErrorResponsesHaveCorsHeaders) {
   config_.body_bytes_max = 10;
   allow(std::string(kPage) + ",http://localhost:5173");
   start();
@@ -123,7 +123,7 @@ TEST_F(BrowsersTest, APageMayReadWhyItWasRefused) {
   }
 }
 
-TEST_F(BrowsersTest, APageMayReadThatTheShopIsBusy) {
+TEST_F(BrowsersTest, OverloadResponseHasCorsHeaders) {
   config_.connections_max = 0;
   start();
   const std::string answer = say("");
@@ -131,7 +131,7 @@ TEST_F(BrowsersTest, APageMayReadThatTheShopIsBusy) {
   EXPECT_THAT(answer, HasSubstr("Access-Control-Allow-Origin: *\r\n"));
 }
 
-TEST_F(BrowsersTest, TheOfficeIsForNoPageHoweverItsPathIsWritten) {
+TEST_F(BrowsersTest, ExcludedRoutesHaveNoCorsHeadersInAnyEncoding) {
   start();
   for (const char* path : {"/office/orders", "/%6fffice/orders"}) {
     EXPECT_EQ(ask("GET", path, {{"Origin", kPage}}).body, "secrets");
@@ -145,7 +145,7 @@ TEST_F(BrowsersTest, TheOfficeIsForNoPageHoweverItsPathIsWritten) {
   }
 }
 
-TEST_F(BrowsersTest, HeadSaysOfACompressedAnswerWhatGetSays) {
+TEST_F(BrowsersTest, HeadAndGetHaveSameHeadersWhenCompressed) {
   start();
   const Headers gzip = {{"Accept-Encoding", "gzip, deflate, br"}};
   const Response got = ask("GET", "/books", gzip), asked = ask("HEAD", "/books", gzip);
@@ -156,16 +156,16 @@ TEST_F(BrowsersTest, HeadSaysOfACompressedAnswerWhatGetSays) {
   EXPECT_EQ(ask("GET", "/books").body, std::string(20'000, 'b'));
 }
 
-TEST_F(BrowsersTest, AnOldProxyIsAnsweredAndTheConnectionEnds) {
+TEST_F(BrowsersTest, Http10RequestIsServedAndConnectionClosed) {
   start();
   EXPECT_THAT(say("GET /office/orders HTTP/1.0\r\n\r\n"),
               AllOf(HasSubstr("200 OK"), HasSubstr("Connection: close"), HasSubstr("secrets")));
-  // It knows no "100 Continue" and would take it for the answer.
+  // An HTTP/1.0 client would mistake "100 Continue" for the final response.
   EXPECT_THAT(say("POST /order HTTP/1.0\r\nExpect: 100-continue\r\nContent-Length: 5\r\n\r\nmaps!"),
               AllOf(StartsWith("HTTP/1.1 202"), HasSubstr("thanks for maps!")));
 }
 
-TEST_F(BrowsersTest, LocalhostIsOnePortOnBothAddresses) {
+TEST_F(BrowsersTest, LocalhostBindsIpv4AndIpv6OnSamePort) {
   const int probe = socket(AF_INET6, SOCK_STREAM, 0);
   sockaddr_in6 address{};
   address.sin6_family = AF_INET6;
@@ -175,9 +175,9 @@ TEST_F(BrowsersTest, LocalhostIsOnePortOnBothAddresses) {
   close(probe);
   start();
   EXPECT_EQ(ask("GET", "/office/orders").body, "secrets");
-  if (!has_ipv6) GTEST_SKIP() << "this machine has no IPv6; the server has started without it";
+  if (!has_ipv6) GTEST_SKIP() << "IPv6 is not available on this host; the server started with IPv4 only";
   EXPECT_EQ(ask("GET", "/office/orders", {{"Host", "localhost"}}, "", "::1").body, "secrets");
-  // Whoever has one of the two has the port.
+  // The server also occupies the port on the IPv6 address.
   Server::Config ipv6_alone{.listen = "[::1]:" + std::to_string(port_)};
   EXPECT_EQ(Server(ipv6_alone, router_, clock_, random_).start().status().code(),
             absl::StatusCode::kAlreadyExists);

@@ -9,18 +9,20 @@
 namespace bookstore::http {
 namespace {
 
-constexpr size_t kSizeLineBytesMax = 128;  // with extensions, which nobody needs
+constexpr size_t kSizeLineBytesMax = 128;  // Including chunk extensions, which are ignored.
 constexpr size_t kTrailerLineBytesMax = 1'024;
-// Chunks of one byte cost six: a body may not be mostly framing without end.
+// Limits the framing to this multiple of the body limit. A one-byte chunk takes six bytes.
 constexpr size_t kFramingFactorMax = 8;
 
-// Extensions are skipped. None can hold a line's end, so it does not matter how they are written.
+// Returns true if `text` is empty or starts chunk extensions. Extensions are skipped and cannot
+// contain a line break, so their syntax is not validated.
 bool are_extensions(std::string_view text) {
   const size_t first = text.find_first_not_of(" \t");
   return text.empty() || (first != std::string_view::npos && text[first] == ';');
 }
 
-// "name: value"; the fields of a trailer are dropped, so no more is asked of them.
+// Returns true if `line` has the form "name: value". Trailer fields are discarded, so no further
+// validation is needed.
 bool is_field_line(std::string_view line) {
   const size_t name_end = line.find_first_of(": \t\"(),/;<=>?@[\\]{}");
   return name_end != std::string_view::npos && name_end > 0 && line[name_end] == ':';

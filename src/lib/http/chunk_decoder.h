@@ -8,23 +8,23 @@
 
 namespace bookstore::http {
 
-// Decodes a body that comes in chunks (RFC 9112, 7.1). It goes from byte to byte, so the result
-// does not depend on how they were cut. Beast has a decoder too, but 1.81 looks for the end of a
-// quoted extension beyond its line, as far as bytes have arrived: what came in one packet was
-// refused, what came in two was not.
+// Incremental decoder for the chunked transfer coding (RFC 9112, 7.1), used by RequestReader. It
+// parses the framing byte by byte, so the result does not depend on packet boundaries. Beast 1.81
+// lacks that property: it searches for the end of a quoted extension beyond the end of the line, so
+// it can reject a body in one packet that it accepts in two. Not thread-safe.
 class ChunkDecoder {
  public:
   enum class State { kReading, kDone, kMalformed, kTooLarge };
 
   explicit ChunkDecoder(size_t body_bytes_max);
 
-  // Appends to `body` what `bytes` hold of it and says how many were taken: all, unless the body
-  // ends or is refused in their midst.
+  // Decodes `bytes` and appends the data to `body`. Returns the number of bytes consumed, which is
+  // all of them unless the body ends or an error occurs first.
   size_t take(std::string_view bytes, WipingBody::value_type& body);
   State state() const { return state_; }
 
  private:
-  // What the line is that is being read. Data stands between a size and its end.
+  // The kind of framing line being read. kDataEnd is the empty line that follows a chunk's data.
   enum class Line { kSize, kDataEnd, kTrailer };
 
   size_t line_bytes_max() const;
@@ -34,12 +34,12 @@ class ChunkDecoder {
 
   State state_ = State::kReading;
   Line line_kind_ = Line::kSize;
-  WipingBody::value_type
-      line_;  // without its CRLF; where chunks are wrong, it may hold a body's bytes
-  bool carriage_return_ = false;  // was the last byte: a line feed must follow
-  size_t data_bytes_left_ = 0;    // of this chunk
-  size_t body_bytes_left_;        // that later chunks may have
-  size_t framing_bytes_left_;     // that later lines may have
+  // The current line without its CRLF. Wiped, because malformed input can put body data here.
+  WipingBody::value_type line_;
+  bool carriage_return_ = false;  // The last byte was CR, so LF must follow.
+  size_t data_bytes_left_ = 0;  // Remaining in the current chunk.
+  size_t body_bytes_left_;  // Remaining budget for later chunks.
+  size_t framing_bytes_left_;  // Remaining budget for framing lines.
 };
 
 }  // namespace bookstore::http

@@ -18,8 +18,8 @@ bool may_repeat(const std::string& method) {
 
 }  // namespace
 
-// Asynchronous inside, because only that way a deadline reaches a connect or a read; the private
-// loop runs while request() waits.
+// Uses asynchronous operations, because Asio's blocking connect and read have no timeout. The
+// private event loop runs only during request().
 class Client::Impl {
  public:
   Impl(std::string host, int port, const base::Clock& clock, size_t body_bytes_max)
@@ -77,14 +77,14 @@ class Client::Impl {
     error = asio::error::would_block;
     asio::async_connect(socket_, endpoints,
                         [&](const ErrorCode& result, const Tcp::endpoint&) { error = result; });
-    return run(deadline, error, "connecting");
+    return run(deadline, error, "connecting to");
   }
 
   absl::Status send(const std::string& bytes, base::Deadline deadline) {
     ErrorCode error = asio::error::would_block;
     asio::async_write(socket_, asio::buffer(bytes),
                       [&](const ErrorCode& result, size_t) { error = result; });
-    return run(deadline, error, "sending");
+    return run(deadline, error, "sending the request to");
   }
 
   absl::StatusOr<Response> receive(bool head, base::Deadline deadline) {
@@ -96,7 +96,7 @@ class Client::Impl {
       error = result;
       answer_bytes_ = bytes;
     });
-    BOOKSTORE_RETURN_IF_ERROR(run(deadline, error, "waiting for the answer"));
+    BOOKSTORE_RETURN_IF_ERROR(run(deadline, error, "reading the response from"));
     Response response;
     auto& message = parser.get();
     response.status = static_cast<int>(message.result_int());
@@ -108,19 +108,19 @@ class Client::Impl {
     return response;
   }
 
-  // Runs the loop until the one pending operation has ended, at most until the deadline.
+  // Runs the event loop until the pending operation completes or the deadline passes.
   absl::Status run(base::Deadline deadline, ErrorCode& error, const char* what) {
     io_.restart();
     io_.run_for(std::chrono::milliseconds(deadline.remaining_ms(clock_)));
     if (!io_.stopped()) {
       ErrorCode ignored;
       socket_.close(ignored);
-      io_.run();  // the operation ends as aborted
-      return absl::DeadlineExceededError(absl::StrCat("timeout while ", what));
+      io_.run();  // Let the aborted operation complete.
+      return absl::DeadlineExceededError(absl::StrCat("timeout while ", what, " ", host_, ":", port_));
     }
     if (!error) return absl::OkStatus();
     return absl::UnavailableError(
-        absl::StrCat(what, " to ", host_, ":", port_, ": ", error.message()));
+        absl::StrCat(what, " ", host_, ":", port_, ": ", error.message()));
   }
 
   void disconnect() {

@@ -11,22 +11,24 @@
 
 namespace bookstore::http {
 
-// A blocking HTTP/1.1 client for the cli, the demo and tests. Keeps its connection between
-// requests; a kept connection that turns out dead before a byte was answered is opened anew, once,
-// for GET and HEAD only. One thread at a time.
+// A blocking HTTP/1.1 client for the command line tools, the demo and tests. It reuses its
+// connection. If a reused connection fails before any response byte is read, a GET or HEAD request
+// is retried once on a new connection. Not thread-safe.
 class Client {
  public:
+  // `clock` must outlive the client. `max_body_bytes` limits the size of response bodies.
   Client(std::string host, int port, const base::Clock& clock,
          size_t body_bytes_max = 16 * 1024 * 1024);
   ~Client();
   Client(const Client&) = delete;
   Client& operator=(const Client&) = delete;
 
-  // Any status is an answer. Unavailable: not connected or connection lost; DeadlineExceeded.
+  // Sends a request and returns the response, whatever its HTTP status. Returns UNAVAILABLE if the
+  // connection fails or the response is invalid or too large, and DEADLINE_EXCEEDED on timeout.
   absl::StatusOr<Response> request(std::string method, std::string target, Headers headers,
                                    std::string body, base::Deadline deadline);
 
-  // Hears every answer before the caller does, on its thread.
+  // A callback that request() invokes with every response before returning it.
   using Listener =
       std::function<void(const std::string& method, const std::string& target, const Response&)>;
   void listen(Listener listener);

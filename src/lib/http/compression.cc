@@ -10,13 +10,13 @@
 namespace bookstore::http {
 namespace {
 
-// Below it an answer fits into one packet or two, compressed or not.
+// A smaller response fits into one or two packets even without compression.
 constexpr size_t kBytesMin = 1'024;
-constexpr int kGzipWindowBits = 15 + 16;  // zlib's way to ask for gzip's header and check sum
+constexpr int kGzipWindowBits = 15 + 16;  // Adding 16 selects the gzip header and checksum.
 constexpr int kMemoryLevel = 8;
 constexpr std::string_view kMark = "-gzip\"";
 
-// Gives whether there was one.
+// Removes the gzip suffix from all entity tags in the header `name`. Returns true if it found any.
 bool take_off_marks(Headers& headers, std::string_view name) {
   std::string tags(headers.get(name));
   bool found = false;
@@ -29,7 +29,7 @@ bool take_off_marks(Headers& headers, std::string_view name) {
 
 void mark(Headers& headers) {
   const std::string etag(headers.get("ETag"));
-  if (!etag.ends_with('"') || etag.starts_with("W/")) return;  // a weak tag stands for both
+  if (!etag.ends_with('"') || etag.starts_with("W/")) return;  // A weak tag covers both codings.
   headers.set("ETag", etag.substr(0, etag.size() - 1) + std::string(kMark));
 }
 
@@ -40,15 +40,16 @@ bool compressible(std::string_view media_type) {
   return !picture && !media_type.starts_with("font/");
 }
 
-// A hundred books become 37 % by kGzipFastest in 0.8 ms; zlib's usual level 6 makes it 32 % in
-// 2.3 ms.
+// kGzipFastest compresses a list of 100 books to 37% in 0.8 ms. zlib's default level 6 reaches 32%
+// in 2.3 ms.
 std::string gzip(std::string_view text, int effort) {
   BOOKSTORE_CHECK(text.size() <= std::numeric_limits<uInt>::max(), text.size());
   z_stream stream{};
   BOOKSTORE_CHECK(deflateInit2(&stream, effort, Z_DEFLATED, kGzipWindowBits, kMemoryLevel,
                                Z_DEFAULT_STRATEGY) == Z_OK);
   std::string packed(deflateBound(&stream, text.size()), '\0');
-  stream.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(text.data()));  // only read
+  // zlib does not modify it.
+  stream.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(text.data()));
   stream.avail_in = static_cast<uInt>(text.size());
   stream.next_out = reinterpret_cast<Bytef*>(packed.data());
   stream.avail_out = static_cast<uInt>(packed.size());

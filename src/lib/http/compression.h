@@ -7,33 +7,35 @@
 
 namespace bookstore::http {
 
-inline constexpr int kGzipFastest = 1;   // for what is made for one request
-inline constexpr int kGzipSmallest = 9;  // for what is packed once and sent often
+inline constexpr int kGzipFastest = 1;  // zlib level for dynamic responses.
+inline constexpr int kGzipSmallest = 9;  // zlib level for content that is compressed once.
+// Returns `text` compressed in the gzip format at the given zlib level. Thread-safe.
 std::string gzip(std::string_view text, int effort = kGzipFastest);
 
-// False for pictures and fonts: they are packed in ways of their own.
+// Returns false for fonts and for images other than SVG, which are already compressed.
 bool compressible(std::string_view media_type);
 
-// One more request header on which the answer depends: "Vary: Origin, Accept-Encoding".
+// Appends the request header `name` to the Vary header, as in "Vary: Origin, Accept-Encoding".
 void vary_by(Headers& answer, std::string_view name);
 
-// Compresses the answer of one request for a client that wants it (RFC 9110, 8.4).
+// Applies gzip content coding (RFC 9110, 8.4) to the response of one request.
 //
-// A state in two codings has two strong entity tags (RFC 9110, 8.8.3.3), or a cache would take
-// one's bytes for the other's. The compressed one's ends in "-gzip". Handlers know the bare tag
-// alone: the mark is taken off what the client says it has, and put on what it gets.
+// Each coding of a resource needs its own strong entity tag (RFC 9110, 8.8.3.3), or caches would
+// confuse the two. The tag of a compressed response ends in "-gzip". This class strips the suffix
+// from the request and adds it to the response, so handlers see only the plain tag.
 class Compression {
  public:
-  // Takes the marks off the request's If-Match and If-None-Match.
+  // Reads Accept-Encoding and strips the suffix from the If-Match and If-None-Match headers.
   explicit Compression(Request& request);
 
-  // Leaves small bodies as they are: a packet carries them anyway; and what is not compressible().
-  // A body that its handler has compressed (Content-Encoding) only gets its tag marked.
+  // Compresses the body if the client accepts gzip, and updates Vary and ETag. Skips small bodies
+  // and media types that are not compressible(). A body that already has a Content-Encoding is not
+  // compressed again.
   void apply(Response& response) const;
 
  private:
   bool wanted_ = false;
-  bool has_compressed_ = false;  // what the client has, by its If-None-Match
+  bool has_compressed_ = false;  // If-None-Match contained the tag of a compressed response.
 };
 
 }  // namespace bookstore::http

@@ -32,14 +32,14 @@ Response answer_to(Headers headers, Response response) {
   return response;
 }
 
-TEST(Compression, GivesBackEveryByte) {
+TEST(Compression, GzipRoundTrips) {
   for (const std::string& text : {std::string(), std::string(1, '\0'), std::string(3'000'000, 'x'),
                                   shelf_of(1), shelf_of(5'000)}) {
     EXPECT_EQ(unpacked(gzip(text), text.size()), text);
   }
 }
 
-TEST(Compression, LongAnswersAreSmallerForWhoAsksAndTheSameForOthers) {
+TEST(Compression, CompressesLargeBodyOnlyWhenClientAcceptsGzip) {
   const std::string shelf = shelf_of(500);
   const Response packed = answer_to({{"Accept-Encoding", "gzip"}}, text_response(200, shelf));
   EXPECT_EQ(packed.headers.get("Content-Encoding"), "gzip");
@@ -49,25 +49,25 @@ TEST(Compression, LongAnswersAreSmallerForWhoAsksAndTheSameForOthers) {
   const Response plain = answer_to({}, text_response(200, shelf));
   EXPECT_FALSE(plain.headers.has("Content-Encoding"));
   EXPECT_EQ(plain.body, shelf);
-  // A cache must know that it may not give one for the other.
+  // Both variants need Vary, so that a cache does not serve one in place of the other.
   EXPECT_EQ(packed.headers.get("Vary"), "Accept-Encoding");
   EXPECT_EQ(plain.headers.get("Vary"), "Accept-Encoding");
 }
 
-TEST(Compression, ShortAnswersStayAsTheyAre) {
+TEST(Compression, SkipsSmallBody) {
   const Response response =
       answer_to({{"Accept-Encoding", "gzip"}}, text_response(200, shelf_of(10)));
   EXPECT_EQ(response.body, shelf_of(10));
   EXPECT_FALSE(response.headers.has("Content-Encoding"));
 }
 
-TEST(Compression, AnAnswersOwnVaryStays) {
+TEST(Compression, PreservesExistingVaryHeader) {
   Response own = text_response(200, shelf_of(500));
   own.headers.set("Vary", "Authorization");
   EXPECT_EQ(answer_to({}, own).headers.get("Vary"), "Authorization, Accept-Encoding");
 }
 
-TEST(Compression, EachCodingHasATagOfItsOwnAndHandlersKnowOne) {
+TEST(Compression, EtagSuffixIsAddedToResponseAndStrippedFromRequest) {
   Response state = text_response(200, shelf_of(500));
   state.headers.set("ETag", "\"41\"");
   const std::string tag(answer_to({{"Accept-Encoding", "gzip"}}, state).headers.get("ETag"));
@@ -83,13 +83,13 @@ TEST(Compression, EachCodingHasATagOfItsOwnAndHandlersKnowOne) {
   EXPECT_EQ(unchanged.headers.get("ETag"), tag);
 }
 
-TEST(Compression, AWeakTagStandsForBothCodings) {
+TEST(Compression, WeakEtagIsUnchanged) {
   Response state = text_response(200, shelf_of(500));
   state.headers.set("ETag", "W/\"41\"");
   EXPECT_EQ(answer_to({{"Accept-Encoding", "gzip"}}, state).headers.get("ETag"), "W/\"41\"");
 }
 
-TEST(Compression, WhatAHandlerKeepsCompressedIsNotCompressedAgain) {
+TEST(Compression, PrecompressedBodyIsNotCompressedAgain) {
   const std::string packed = gzip(shelf_of(500));
   const Response kept{200, {{"Content-Encoding", "gzip"}, {"ETag", "\"7\""}}, packed};
   const Response response = answer_to({{"Accept-Encoding", "gzip"}}, kept);

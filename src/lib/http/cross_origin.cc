@@ -9,16 +9,17 @@
 namespace bookstore::http {
 namespace {
 
-// What our routes read, and "*" for what front ends add by themselves, such as the headers of their
-// tracing. The star never stands for Authorization, and older browsers do not know it.
+// The request headers that the routes read, plus "*" for headers that front ends add, for example
+// for tracing. The explicit names are needed because "*" never covers Authorization and older
+// browsers do not support it.
 constexpr std::string_view kRequestHeaders =
     "accept, authorization, content-type, idempotency-key, if-match, if-none-match, last-event-id, "
     "prefer, traceparent, tracestate, x-request-id, *";
-// What a page may read beside the body; everything else of an answer stays the browser's.
+// The response headers that scripts may read, in addition to the CORS-safelisted ones.
 constexpr std::string_view kAnswerHeaders =
     "Allow, ETag, Idempotency-Replayed, Link, Location, Preference-Applied, "
     "Retry-After, traceparent, WWW-Authenticate, X-Request-Id";
-// Two hours, the longest that Chrome believes.
+// Two hours, the maximum that Chrome honours.
 constexpr std::string_view kPreflightSeconds = "7200";
 
 bool is_host(std::string_view text) {
@@ -36,8 +37,8 @@ bool is_port(std::string_view text) {
   return error == std::errc() && end == text.data() + text.size() && port > 0 && port <= 65'535;
 }
 
-// As browsers write it: small letters, no port that is the scheme's own, no path. Empty for what no
-// browser sends.
+// Returns an origin as browsers serialise it: lowercase, without default port or trailing slash.
+// Returns an empty string if it is not a valid origin.
 std::string as_sent(std::string origin) {
   for (char& c : origin) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
   if (origin.ends_with('/')) origin.pop_back();
@@ -66,8 +67,8 @@ absl::StatusOr<CrossOrigin> CrossOrigin::parse(std::string_view list,
     std::string sent = origin == "*" ? origin : as_sent(origin);
     if (sent.empty()) {
       return absl::InvalidArgumentError(
-          absl::StrCat("'", origin, "' is no origin: it is like https://shop.example or ",
-                       "http://localhost:3000, without a path, * for every page, or none"));
+          absl::StrCat("'", origin, "' is not a valid origin: use a URL without a path, such as ",
+                       "https://shop.example or http://localhost:3000, * for all, or none"));
     }
     rules.origins_.push_back(std::move(sent));
   }
@@ -84,8 +85,8 @@ bool CrossOrigin::open(std::string_view pattern) const {
 
 void CrossOrigin::allow(Headers& answer, std::string_view origin, std::string_view pattern) const {
   if (!open(pattern)) return;
-  // One alone is always named: so it stands also on an answer to a request that could not be read,
-  // and a cache may give the answer to anybody.
+  // A single configured origin is sent unconditionally. It then also appears on responses to
+  // unparsable requests, and caches can serve the response to any client.
   std::string_view allowed = origins_.front();
   if (origins_.size() > 1) {
     vary_by(answer, "Origin");

@@ -9,35 +9,34 @@
 
 namespace bookstore::http {
 
-// Which pages of other origins may use this API from a browser (Fetch Standard, "CORS protocol").
-// Without these headers a browser sends no order for such a page, and shows it no answer. Cookies
-// are never allowed: a page may do what anybody could do with a program of his own.
+// The server's CORS policy (Fetch Standard, "CORS protocol"), which lists the origins whose pages
+// may call the API from a browser. Credentials are never allowed, so a page can do no more than any
+// other HTTP client. Immutable and thread-safe.
 class CrossOrigin {
  public:
-  // No page.
+  // Creates a policy that allows no origin.
   CrossOrigin() = default;
-  // Origins as browsers name them, separated by commas
-  // ("https://shop.example,http://localhost:3000"),
-  // "*" for every page, or "none". Routes whose patterns begin with one of `closed` stay closed to
-  // all. An error is one sentence for whoever typed the origin.
+  // Parses a comma-separated list of origins ("https://shop.example,http://localhost:3000"), "*"
+  // for all origins, or "none". Routes whose pattern starts with one of `excluded_prefixes` never
+  // get CORS headers. Returns INVALID_ARGUMENT if an origin is malformed.
   static absl::StatusOr<CrossOrigin> parse(std::string_view list,
                                            std::vector<std::string> closed = {});
 
-  // To the answer of a request that came from `origin` (empty: it does not say) for the route
-  // `pattern` (empty: for none).
+  // Adds the CORS headers to a response, if the policy allows. `origin` is the request's Origin
+  // header and `pattern` is the matched route; each is empty if there is none.
   void allow(Headers& answer, std::string_view origin, std::string_view pattern) const;
-  // Also to that of a preflight, the OPTIONS with which a browser asks before it sends anything.
-  // `methods` are the route's: "GET, HEAD, OPTIONS".
+  // Adds the further headers of a preflight response, unless CORS is disabled for the route.
+  // `methods` lists the route's methods, such as "GET, HEAD, OPTIONS".
   void allow_requests(Headers& answer, std::string_view methods, std::string_view pattern) const;
 
  private:
   bool open(std::string_view pattern) const;
 
-  std::vector<std::string> origins_;  // {"*"}: every one
+  std::vector<std::string> origins_;  // {"*"} allows all origins.
   std::vector<std::string> closed_;
 };
 
-// Whether a browser asks what it may send. Others ask with OPTIONS too.
+// Returns true if `request` is a CORS preflight rather than an ordinary OPTIONS request.
 bool is_preflight(const Request& request);
 
 }  // namespace bookstore::http

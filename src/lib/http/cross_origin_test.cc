@@ -23,21 +23,21 @@ std::string allowed(const std::string& origins, std::string_view origin) {
   return std::string(answer(*rules, origin).get("Access-Control-Allow-Origin"));
 }
 
-TEST(CrossOrigin, WithoutARuleNoPageReadsAnything) {
+TEST(CrossOrigin, DefaultPolicyAddsNoHeaders) {
   for (const CrossOrigin& rules : {CrossOrigin(), *CrossOrigin::parse("none")}) {
     const Headers headers = answer(rules, "https://lettres.example");
     EXPECT_EQ(headers.begin(), headers.end());
   }
 }
 
-TEST(CrossOrigin, TheStarIsForEveryPageAlsoForOneInAFile) {
+TEST(CrossOrigin, WildcardAllowsEveryOriginIncludingNull) {
   for (const char* origin : {"https://lettres.example", "http://localhost:5173", "null", ""}) {
     EXPECT_EQ(allowed("*", origin), "*");
   }
   EXPECT_EQ(allowed("https://lettres.example,*", "https://other.example"), "*");
 }
 
-TEST(CrossOrigin, OfSeveralOriginsTheOneThatAsksIsNamedAndCachesKnow) {
+TEST(CrossOrigin, MultipleOriginsEchoMatchAndSetVary) {
   const std::string ours = "https://lettres.example,http://localhost:5173";
   for (const char* origin : {"https://lettres.example", "http://localhost:5173"})
     EXPECT_EQ(allowed(ours, origin), origin);
@@ -48,12 +48,12 @@ TEST(CrossOrigin, OfSeveralOriginsTheOneThatAsksIsNamedAndCachesKnow) {
   }
 }
 
-TEST(CrossOrigin, OneOriginAloneStandsOnEveryAnswer) {
-  // Also where the request could not be read, so that its page learns why.
+TEST(CrossOrigin, SingleOriginIsAlwaysSent) {
+  // The origin is unknown for an unparsable request, but the page must be able to read the error.
   EXPECT_EQ(allowed("https://lettres.example", ""), "https://lettres.example");
 }
 
-TEST(CrossOrigin, OriginsAreUnderstoodAsPeopleTypeThem) {
+TEST(CrossOrigin, NormalisesValidOriginsAndRejectsInvalidOnes) {
   const std::vector<std::pair<std::string, std::string>> typed_and_sent = {
       {"https://Lettres.Example", "https://lettres.example"},
       {"https://lettres.example/", "https://lettres.example"},
@@ -75,7 +75,7 @@ TEST(CrossOrigin, OriginsAreUnderstoodAsPeopleTypeThem) {
   }
 }
 
-TEST(CrossOrigin, ClosedRoutesStayClosed) {
+TEST(CrossOrigin, ExcludedRoutesGetNoHeaders) {
   const auto rules = CrossOrigin::parse("*", {"/office"});
   Headers closed = answer(*rules, "https://lettres.example", "/office/orders");
   rules->allow_requests(closed, "GET", "/office/orders");

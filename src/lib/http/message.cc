@@ -173,7 +173,7 @@ std::optional<std::vector<std::pair<std::string, std::string>>> parse_query(std:
     text.remove_prefix(std::min(end + 1, text.size()));
     if (field.empty()) continue;
     const size_t equals = std::min(field.find('='), field.size());
-    auto name = percent_decode(field.substr(0, equals), /*plus_is_blank=*/true);
+    auto name = percent_decode(field.substr(0, equals), /*plus_is_space=*/true);
     auto value = percent_decode(field.substr(std::min(equals + 1, field.size())), true);
     if (!name || !value) return std::nullopt;
     fields.emplace_back(std::move(*name), std::move(*value));

@@ -11,19 +11,20 @@
 
 namespace bookstore::http {
 
-// Names of header fields compare without case.
+// Compares two header names, ignoring ASCII case.
 bool same_name(std::string_view a, std::string_view b);
 
-// Header fields in order.
+// An ordered list of HTTP header fields with case-insensitive names. Not thread-safe.
 class Headers {
  public:
   Headers() = default;
   Headers(std::initializer_list<std::pair<std::string, std::string>> fields) : fields_(fields) {}
 
+  // Appends a field, keeping existing fields of the same name.
   void add(std::string name, std::string value);
-  // Replaces every field of that name.
+  // Replaces all fields named `name` with one new field.
   void set(std::string_view name, std::string value);
-  // The first field of that name, or empty.
+  // Returns the value of the first field named `name`, or an empty string if there is none.
   std::string_view get(std::string_view name) const;
   bool has(std::string_view name) const;
   size_t count(std::string_view name) const;
@@ -35,23 +36,25 @@ class Headers {
   std::vector<std::pair<std::string, std::string>> fields_;
 };
 
+// A parsed HTTP request, as passed to handlers.
 struct Request {
-  std::string method;  // as sent: "GET"
-  std::string path;    // as sent, without the query: "/v1/books/b%2D1"
-  std::vector<std::pair<std::string, std::string>> query;  // percent-decoded, in order
+  std::string method;  // As received, such as "GET".
+  std::string path;  // Still percent-encoded, without the query: "/v1/books/b%2D1".
+  std::vector<std::pair<std::string, std::string>> query;  // Percent-decoded, in order.
   Headers headers;
   std::string body;
   std::string remote_address;
-  std::map<std::string, std::string> path_params;  // by the pattern's names, percent-decoded
-  std::string traceparent;  // always valid: a child of the client's, or a new trace
+  std::map<std::string, std::string> path_params;  // By parameter name, percent-decoded.
+  std::string traceparent;  // Always valid: a child span of the client's trace, or a new trace.
 
   std::string_view header(std::string_view name) const { return headers.get(name); }
-  // Empty when the path has no such parameter (our bug, not the client's).
+  // Returns a path parameter. CHECK-fails if the route's pattern does not declare it.
   const std::string& path_param(const std::string& name) const;
-  // The first of that name.
+  // Returns the first query parameter named `name`, or nullopt if there is none.
   std::optional<std::string> query_value(std::string_view name) const;
 };
 
+// An HTTP response. The server adds Date, Content-Length, Connection and default security headers.
 struct Response {
   int status = 200;
   Headers headers;
@@ -62,19 +65,20 @@ Response json_response(int status, const json::Value& body);
 Response text_response(int status, std::string body,
                        std::string content_type = "text/plain; charset=utf-8");
 
-// "Not Found"; "Unknown" for a status that has no name.
+// Returns the reason phrase of a status, such as "Not Found", or "Unknown" if it is not listed.
 std::string_view reason_phrase(int status);
 
-// What a field's value may hold: a tab, and all but control characters (RFC 9110, 5.5).
+// Returns true if a header value may contain `byte`: a tab or any non-control byte (RFC 9110, 5.5).
 constexpr bool is_field_byte(char byte) {
   const auto value = static_cast<unsigned char>(byte);
   return value >= 0x20 ? value != 0x7f : byte == '\t';
 }
 
-// Empty when `text` has a '%' that is not followed by two hex digits.
+// Decodes percent-encoding. Returns nullopt if a '%' is not followed by two hex digits.
 std::optional<std::string> percent_decode(std::string_view text, bool plus_is_blank = false);
-// Everything but the unreserved characters of RFC 3986.
+// Percent-encodes all bytes except the unreserved characters of RFC 3986.
 std::string percent_encode(std::string_view text);
+// Splits a query string into decoded names and values. Returns nullopt if an escape is malformed.
 std::optional<std::vector<std::pair<std::string, std::string>>> parse_query(std::string_view text);
 
 }  // namespace bookstore::http

@@ -9,7 +9,7 @@ namespace {
 using ::testing::ElementsAre;
 using ::testing::Pair;
 
-TEST(Headers, NamesCompareWithoutCase) {
+TEST(Headers, NamesAreCaseInsensitive) {
   Headers headers{{"Content-Type", "text/plain"}};
   headers.add("x-a", "1");
   headers.add("X-A", "2");
@@ -21,16 +21,16 @@ TEST(Headers, NamesCompareWithoutCase) {
   EXPECT_FALSE(headers.has("x"));
 }
 
-TEST(PercentCoding, IsUndoneAndRefusesHalfAnEscape) {
+TEST(PercentCoding, RoundTripsAndRejectsIncompleteEscapes) {
   EXPECT_EQ(percent_decode("a%2Fb%20c+d"), "a/b c+d");
-  EXPECT_EQ(percent_decode("a+b", /*plus_is_blank=*/true), "a b");
+  EXPECT_EQ(percent_decode("a+b", /*plus_is_space=*/true), "a b");
   for (const char* text : {"%", "%2", "%zz", "abc%"}) EXPECT_EQ(percent_decode(text), std::nullopt);
   std::string all;
   for (int c = 0; c < 256; ++c) all += static_cast<char>(c);
   EXPECT_EQ(percent_decode(percent_encode(all)), all);
 }
 
-TEST(Query, IsReadInOrder) {
+TEST(Query, ParsesParametersInOrder) {
   EXPECT_THAT(
       *parse_query("limit=5&q=a%26b+c&empty=&flag&&"),
       ElementsAre(Pair("limit", "5"), Pair("q", "a&b c"), Pair("empty", ""), Pair("flag", "")));

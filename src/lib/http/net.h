@@ -12,9 +12,9 @@
 #include <memory>
 #include <string>
 
-// The types of Boost that the listener and the client share. Included by their .cc files and
-// private headers alone. The executor is the concrete one: any_io_executor costs a virtual call
-// and an allocation per operation, and we have exactly one kind of loop.
+// Boost.Asio and Beast types shared by the server and the client. Include this only from .cc files
+// and private headers. The executor is a concrete type, because any_io_executor costs a virtual
+// call and an allocation per operation.
 namespace bookstore::http {
 
 namespace asio = boost::asio;
@@ -27,7 +27,7 @@ using Socket = asio::basic_stream_socket<Tcp, Executor>;
 using Timer = asio::basic_waitable_timer<std::chrono::steady_clock,
                                          asio::wait_traits<std::chrono::steady_clock>, Executor>;
 
-// Overwrites memory before it is given back: requests carry card numbers.
+// An allocator that zeroes memory before freeing it, because requests contain card numbers.
 template <class T>
 struct WipingAllocator {
   using value_type = T;

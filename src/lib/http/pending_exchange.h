@@ -13,7 +13,8 @@
 
 namespace bookstore::http {
 
-// What a handler holds. Its session is told of the answer by a post, so any thread may give it.
+// The server's implementation of Exchange. It posts all output to its Session on the HTTP thread,
+// so a handler can respond from any thread.
 class Session::PendingExchange final : public Exchange {
  public:
   PendingExchange(std::shared_ptr<Session> session, uint64_t serial, Request request)
@@ -24,7 +25,7 @@ class Session::PendingExchange final : public Exchange {
 
   ~PendingExchange() override {
     json::wipe(request_.body);
-    if (!answered_ && !closed()) {  // who has left needs no answer
+    if (!answered_ && !closed()) {  // A disconnected client needs no response.
       telemetry::log(telemetry::Level::kError, "exchange_dropped", {{"path", request_.path}});
       Problem problem;
       problem.code = "internal";
@@ -32,7 +33,7 @@ class Session::PendingExchange final : public Exchange {
     } else if (streams_) {
       finish();
     }
-    // The session belongs to the HTTP thread, also the end of it.
+    // Release the session on the HTTP thread, because its destructor must run there.
     const std::shared_ptr<ServerCore> core = session_->core_;
     core->post([session = std::move(session_)] {});
   }
@@ -42,7 +43,7 @@ class Session::PendingExchange final : public Exchange {
 
   void respond(Response response) override {
     if (answered_.exchange(true)) return;
-    compression_.apply(response);  // here and not on the HTTP thread, which serves everybody
+    compression_.apply(response);  // Compress on the caller's thread to keep the HTTP thread free.
     session_->core_->post(
         [session = session_, serial = serial_, response = std::move(response)]() mutable {
           session->on_answer(serial, std::move(response));
@@ -84,7 +85,7 @@ class Session::PendingExchange final : public Exchange {
     session_->core_->post(std::move(callback));
   }
 
-  // HTTP thread: the connection was lost.
+  // Marks the exchange as closed and runs the on_close() callback. Called on the HTTP thread.
   void peer_lost() {
     std::function<void()> callback;
     {
@@ -103,7 +104,7 @@ class Session::PendingExchange final : public Exchange {
   const Compression compression_;
   std::atomic<bool> answered_ = false;
   std::atomic<bool> streams_ = false;
-  mutable std::mutex mutex_;  // guards closed_ and callback_
+  mutable std::mutex mutex_;  // Guards closed_ and callback_.
   bool closed_ = false;
   std::function<void()> callback_;
 };

@@ -8,7 +8,8 @@ namespace bookstore::http {
 using Problem = json::Problem;
 using ProblemError = json::ProblemError;
 
-// application/problem+json with Retry-After where one is named. An empty title is the status's own.
+// Returns an application/problem+json response (RFC 9457). Adds Retry-After if the problem has a
+// retry delay. An empty title defaults to the reason phrase of the status.
 Response problem_response(Problem problem);
 
 }  // namespace bookstore::http

@@ -5,7 +5,7 @@
 namespace bookstore::http {
 namespace {
 
-TEST(Problem, CarriesWhatRfc9457AsksAndOurOwnFields) {
+TEST(Problem, ResponseHasRfc9457AndExtensionMembers) {
   const Response response = problem_response({.status = 503,
                                               .code = "no_leader",
                                               .title = "The order service has no leader",
@@ -25,7 +25,7 @@ TEST(Problem, CarriesWhatRfc9457AsksAndOurOwnFields) {
             R"("order_id":"ord_1","trace_id":"4bf9","retryable":true,"retry_after_ms":1500})");
 }
 
-TEST(Problem, ErrorsPointAtFieldsAndEmptyPartsAreLeftOut) {
+TEST(Problem, ListsFieldErrorsAndOmitsEmptyMembers) {
   EXPECT_EQ(problem_response({.status = 400,
                               .code = "invalid_request",
                               .errors = {{"/items/0/quantity", "too_large", "At most 99."},

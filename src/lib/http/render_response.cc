@@ -9,26 +9,26 @@
 namespace bookstore::http {
 namespace {
 
-// "Sun, 06 Nov 1994 08:49:37 GMT".
+// Formats a time as an HTTP date, such as "Sun, 06 Nov 1994 08:49:37 GMT".
 std::string http_date(base::WallMs now_ms) {
   static constexpr std::array kDays{"Thu", "Fri", "Sat", "Sun", "Mon", "Tue", "Wed"};
   static constexpr std::array kMonths{"Jan", "Feb", "Mar", "Apr", "May", "Jun",
                                       "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"};
   const base::CivilTime time = base::civil_from_wall(now_ms);
-  const auto day = static_cast<size_t>(now_ms / 86'400'000 % 7);  // 1970-01-01 was a Thursday
+  const auto day = static_cast<size_t>(now_ms / 86'400'000 % 7);  // 1970-01-01 was a Thursday.
   return absl::StrFormat("%s, %02d %s %04d %02d:%02d:%02d GMT", kDays[day], time.day,
                          kMonths[static_cast<size_t>(time.month - 1)], time.year, time.hour,
                          time.minute, time.second);
 }
 
 void put(std::string& out, std::string_view name, std::string_view value) {
-  BOOKSTORE_CHECK(value.find_first_of("\r\n") == std::string_view::npos, "a line break in header ",
+  BOOKSTORE_CHECK(value.find_first_of("\r\n") == std::string_view::npos, "line break in header ",
                   base::absl_view(name));
   absl::StrAppend(&out, base::absl_view(name), ": ", base::absl_view(value), "\r\n");
 }
 
-// What every answer says unless its handler said otherwise: an API's answers are neither cached
-// nor framed nor guessed at.
+// Headers added to every response unless the handler sets them. They disable caching, framing,
+// referrers and MIME sniffing.
 constexpr std::array<std::pair<std::string_view, std::string_view>, 5> kDefaults{{
     {"Cache-Control", "no-store"},
     {"Content-Security-Policy", "default-src 'none'; frame-ancestors 'none'"},

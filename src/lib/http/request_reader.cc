@@ -9,9 +9,9 @@
 namespace bookstore::http {
 namespace {
 
-constexpr size_t kBlankLinesMax = 2;  // some old clients end a request with one too many
+constexpr size_t kBlankLinesMax = 2;  // Some old clients send an extra CRLF after a request.
 
-// Those that two readers may take differently when they come twice.
+// Headers that must not be repeated, because parsers could disagree on which value applies.
 constexpr std::array<std::string_view, 9> kSingleFields{
     "Host",   "Content-Length",  "Transfer-Encoding", "Content-Type", "Content-Encoding",
     "Expect", "Idempotency-Key", "Authorization",     "If-Match"};
@@ -27,7 +27,8 @@ bool is_authority(std::string_view text) {
   });
 }
 
-// "/a?b" of "/a?b" and of "http://host/a?b"; empty for any other form.
+// Converts a target in origin form ("/a?b") or absolute form ("http://host/a?b") to origin form.
+// Returns an empty string for any other form.
 std::string origin_form(std::string_view target) {
   if (target.starts_with('/')) return std::string(target);
   if (!target.starts_with("http://") && !target.starts_with("https://")) return "";
@@ -38,20 +39,20 @@ std::string origin_form(std::string_view target) {
   return rest.starts_with('/') ? rest : "/" + rest;
 }
 
-// What is wrong with these bytes of a header block, from `start` on; empty when nothing is. Lines
-// end in CRLF and nothing else, none begins with a blank (the folding of old), and no other control
-// character is there. The last byte may be a carriage return whose line feed has not come yet.
+// Checks a header block from offset `start` and returns an error message, or an empty string if it
+// is valid. Lines must end in CRLF, must not start with whitespace (obsolete line folding) and must
+// not contain other control characters. The last byte may be a CR whose LF has not arrived yet.
 std::string_view fault_of(std::string_view block, size_t start) {
   for (size_t i = start; i < block.size(); ++i) {
     const char c = block[i];
     const bool last = i + 1 == block.size();
     if (c == '\r') {
-      if (!last && block[i + 1] != '\n') return "A carriage return without a line feed.";
+      if (!last && block[i + 1] != '\n') return "The header contains a carriage return without a line feed.";
     } else if (c == '\n') {
-      if (i == 0 || block[i - 1] != '\r') return "A line feed without a carriage return.";
-      if (!last && (block[i + 1] == ' ' || block[i + 1] == '\t')) return "A folded header line.";
+      if (i == 0 || block[i - 1] != '\r') return "The header contains a line feed without a carriage return.";
+      if (!last && (block[i + 1] == ' ' || block[i + 1] == '\t')) return "Folded header lines are not supported.";
     } else if (!is_field_byte(c)) {
-      return "A control character in the header.";
+      return "The header contains a control character.";
     }
   }
   return {};
@@ -62,7 +63,8 @@ std::string_view fault_of(std::string_view block, size_t start) {
 RequestReader::RequestReader(Limits limits) : limits_(limits), chunks_(limits.body_bytes_max) {
   parser_.emplace();
   parser_->header_limit(static_cast<uint32_t>(limits.header_bytes_max + 4));
-  parser_->body_limit(std::numeric_limits<uint64_t>::max());  // judge_length() knows it
+  // validate_length() enforces the limit.
+  parser_->body_limit(std::numeric_limits<uint64_t>::max());
 }
 
 size_t RequestReader::take(std::string_view bytes) {
@@ -77,11 +79,12 @@ size_t RequestReader::take_header(std::string_view bytes) {
   while (bytes.substr(skipped).starts_with("\r\n")) {
     skipped += 2;
     if (++blank_lines_ > kBlankLinesMax) {
-      refuse("Blank lines before the request.");
+      refuse("Too many empty lines precede the request line.");
       return skipped;
     }
   }
-  // All judgements are of the same prefix, however the bytes came: first fault, then length.
+  // Check syntax before length, and only within the size limit, so that the result does not depend
+  // on how the input was split.
   const std::string_view block = bytes.substr(skipped, limits_.header_bytes_max);
   const size_t blank_line = block.find("\r\n\r\n", scanned_);
   const bool complete = blank_line != std::string_view::npos;
@@ -106,14 +109,13 @@ void RequestReader::parse_header(std::string_view header) {
   for (const auto& field : message) {
     request_.headers.add(std::string(field.name_string()), std::string(field.value()));
   }
-  if (error || !parser_->is_header_done()) return refuse("The header cannot be read.");
+  if (error || !parser_->is_header_done()) return refuse("The request header is malformed.");
   request_.method = std::string(message.method_string());
   if (!judge_fields() || !judge_framing(message.version()) || !read_target(message.target()) ||
       !judge_length()) {
     return;
   }
-  // HTTP/1.0 knows no "100 Continue" (RFC 9110, 10.1.1): such a client would take it for the
-  // answer.
+  // An HTTP/1.0 client would mistake "100 Continue" for the final response (RFC 9110, 10.1.1).
   expects_continue_ = message.version() >= 11 && !request_.headers.get("Expect").empty();
   keep_alive_ = message.keep_alive();
   state_ = State::kBody;
@@ -122,12 +124,12 @@ void RequestReader::parse_header(std::string_view header) {
 bool RequestReader::judge_fields() {
   for (const std::string_view name : kSingleFields) {
     if (request_.headers.count(name) > 1) {
-      return refuse("A header that may come once came twice."), false;
+      return refuse("A header that must be unique is repeated."), false;
     }
   }
   const std::string_view expect = request_.headers.get("Expect");
   if (!expect.empty() && !beast::iequals(expect, "100-continue")) {
-    return refuse(417, "expectation_failed", "Only 100-continue can be expected."), false;
+    return refuse(417, "expectation_failed", "Expect supports only 100-continue."), false;
   }
   return true;
 }
@@ -135,17 +137,17 @@ bool RequestReader::judge_fields() {
 bool RequestReader::judge_framing(unsigned version) {
   const Headers& headers = request_.headers;
   if (version >= 11 && !headers.has("Host")) {
-    return refuse("Exactly one Host header is needed."), false;
+    return refuse("Exactly one Host header is required."), false;
   }
-  if (!is_authority(headers.get("Host"))) return refuse("The Host cannot be read."), false;
+  if (!is_authority(headers.get("Host"))) return refuse("The Host header is invalid."), false;
   const bool has_length = headers.has("Content-Length");
   if (has_length && !all_digits(headers.get("Content-Length"))) {
-    return refuse("The Content-Length cannot be read."), false;
+    return refuse("The Content-Length header is invalid."), false;
   }
   if (!headers.has("Transfer-Encoding")) return true;
-  if (has_length) return refuse("Content-Length beside Transfer-Encoding."), false;
+  if (has_length) return refuse("Content-Length and Transfer-Encoding must not be combined."), false;
   if (version < 11 || !beast::iequals(headers.get("Transfer-Encoding"), "chunked")) {
-    return refuse("Of transfer encodings only chunked is read, in HTTP/1.1."), false;
+    return refuse("Transfer-Encoding must be chunked and requires HTTP/1.1."), false;
   }
   return true;
 }
@@ -161,7 +163,7 @@ bool RequestReader::read_target(std::string_view target) {
   const size_t question = std::min(path_query.find('?'), path_query.size());
   auto query =
       parse_query(std::string_view(path_query).substr(std::min(question + 1, path_query.size())));
-  if (path_query.empty() || !query) return refuse("The request target cannot be read."), false;
+  if (path_query.empty() || !query) return refuse("The request target is invalid."), false;
   request_.path = path_query.substr(0, question);
   request_.query = std::move(*query);
   return true;
@@ -184,7 +186,7 @@ size_t RequestReader::take_body(std::string_view bytes) {
     const size_t used = parser_->put(asio::const_buffer(rest.data(), rest.size()), error);
     taken += used;
     if (used == 0 || error) {
-      refuse("The body cannot be read.");
+      refuse("The request body is malformed.");
       return taken;
     }
   }
@@ -201,7 +203,7 @@ size_t RequestReader::take_chunks(std::string_view bytes) {
       state_ = State::kDone;
       break;
     case ChunkDecoder::State::kMalformed:
-      refuse("The chunks of the body cannot be read.");
+      refuse("The chunked encoding of the body is malformed.");
       break;
     case ChunkDecoder::State::kTooLarge:
       refuse(413, "body_too_large", "");
@@ -210,7 +212,7 @@ size_t RequestReader::take_chunks(std::string_view bytes) {
 }
 
 Request RequestReader::release() {
-  BOOKSTORE_CHECK(state_ == State::kDone, "no request was read");
+  BOOKSTORE_CHECK(state_ == State::kDone, "release() requires a complete request");
   const auto& body = parser_->get().body();
   request_.body.assign(body.data(), body.size());
   parser_.reset();

@@ -13,18 +13,19 @@
 
 namespace bookstore::http {
 
-// Reads one request from bytes, without a socket. Beast's parser knows the header's grammar but
-// takes more than is safe behind a proxy (RFC 9112, 11.2): where two readers disagree about the end
-// of a request, one client's bytes become another's request. So whatever could be read in two ways
-// is refused first, and its connection is closed.
+// Incremental parser for one HTTP/1.x request. It performs no I/O. Beast parses the header, but
+// accepts more than is safe behind a proxy: if two parsers disagree on where a request ends,
+// request smuggling becomes possible (RFC 9112, 11.2). This class therefore rejects every ambiguous
+// request, and the caller must then close the connection. Not thread-safe.
 class RequestReader {
  public:
   struct Limits {
-    size_t header_bytes_max = 8 * 1024;  // the request line too
-    size_t body_bytes_max = 64 * 1024;   // decoded
+    size_t header_bytes_max = 8 * 1024;  // Includes the request line.
+    size_t body_bytes_max = 64 * 1024;  // After chunked decoding.
+    // Optional. Must outlive the reader.
     const BodyRule* body_rule = nullptr;
   };
-  // Why there is no request. `detail` never carries what the client sent.
+  // The reason why a request was rejected. `detail` never contains client input.
   struct Refusal {
     int status = 400;
     std::string_view code = "malformed_request";
@@ -34,21 +35,23 @@ class RequestReader {
 
   explicit RequestReader(Limits limits);
 
-  // Takes what it can of `bytes` and says how many; the rest comes again with the next call, or,
-  // once done, belongs to the next request. However a request is cut into calls, the result is the
-  // same.
+  // Parses a prefix of `bytes` and returns its length. The caller must pass the remainder again in
+  // the next call; after kDone, it belongs to the next request. The result does not depend on how
+  // the input is split across calls.
   size_t take(std::string_view bytes);
 
   State state() const { return state_; }
-  const Refusal& refusal() const { return refusal_; }  // kRefused
-  // From kBody on: the client waits for "100 Continue" before it sends the body.
+  const Refusal& refusal() const { return refusal_; }  // Valid in state kRejected.
+  // Returns true if the client waits for "100 Continue" before sending the body. Valid from kBody
+  // on.
   bool expects_continue() const { return expects_continue_; }
-  bool keep_alive() const { return keep_alive_; }  // kDone
-  // Of the page that sends the request; empty when the header was not read, or has none. Also of a
-  // request that was refused: the page is to learn why.
+  bool keep_alive() const { return keep_alive_; }  // Valid in state kDone.
+  // Returns the Origin header, or an empty string if none was parsed. Also works after a rejection,
+  // so that the error response can have CORS headers.
   std::string_view origin() const { return request_.headers.get("Origin"); }
-  // kDone, once. Without remote_address and traceparent, which are not in the bytes. Trailer fields
-  // are dropped: they came after the header had been judged.
+  // Moves the request out. May be called once, in state kDone. Leaves remote_address and
+  // traceparent unset. Trailer fields are discarded, because they arrive after the header has been
+  // validated.
   Request release();
 
  private:
@@ -56,7 +59,7 @@ class RequestReader {
   size_t take_body(std::string_view bytes);
   size_t take_chunks(std::string_view bytes);
   void parse_header(std::string_view header);
-  // Each refuses and gives false, or gives true.
+  // Each of these returns false after calling reject(), and true otherwise.
   bool judge_fields();
   bool judge_framing(unsigned version);
   bool read_target(std::string_view target);
@@ -67,8 +70,8 @@ class RequestReader {
   const Limits limits_;
   State state_ = State::kHeader;
   Refusal refusal_;
-  size_t blank_lines_ = 0;  // before the request line
-  size_t scanned_ = 0;      // bytes of the header block that hold no fault and no end
+  size_t blank_lines_ = 0;  // Empty lines before the request line.
+  size_t scanned_ = 0;  // Length of the header prefix that needs no further scanning.
   bool expects_continue_ = false;
   bool keep_alive_ = false;
   ChunkDecoder chunks_;

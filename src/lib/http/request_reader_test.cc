@@ -5,8 +5,7 @@
 namespace bookstore::http {
 namespace {
 
-// Everything that one request's bytes come to, as text, so that two ways to read it can be
-// compared.
+// The result of parsing one request, in a form that can be compared across different input splits.
 struct Outcome {
   RequestReader::State state;
   std::string summary;
@@ -27,7 +26,7 @@ std::string summary_of(RequestReader& reader) {
   return text + "|" + request.body;
 }
 
-// Gives the reader `step` bytes more at a time, as a socket would.
+// Parses `bytes`, delivering `step` more bytes per call to simulate a socket.
 Outcome read(std::string_view bytes, size_t step = std::string_view::npos) {
   RequestReader reader({.header_bytes_max = 512, .body_bytes_max = 2'000});
   Outcome outcome{};
@@ -50,7 +49,7 @@ std::string chunked(const std::string& chunks) {
   return post("Transfer-Encoding: chunked\r\n", chunks);
 }
 
-TEST(RequestReader, ReadsARequestAndLeavesTheNextOne) {
+TEST(RequestReader, ParsesOneRequestAndLeavesPipelinedBytes) {
   const std::string one = post("Content-Length: 3\r\n", "abc");
   const Outcome outcome = read(one + "GET /next HTTP/1.1\r\n");
   EXPECT_EQ(outcome.summary, "POST /x keep|Host=x|Content-Length=3|abc");
@@ -61,8 +60,8 @@ TEST(RequestReader, ReadsARequestAndLeavesTheNextOne) {
   EXPECT_EQ(read("OPTIONS * HTTP/1.1\r\nHost: x\r\n\r\n").summary, "OPTIONS * keep|Host=x|");
 }
 
-// Among them quoted extensions whose end could be sought beyond their line, as Beast does.
-TEST(RequestReader, HoweverTheBytesAreCutTheResultIsTheSame) {
+// The inputs include unterminated quoted chunk extensions, which Beast scans beyond the line end.
+TEST(RequestReader, ResultIsIndependentOfInputSplitting) {
   const std::vector<std::string> all = {
       post("Content-Length: 3\r\n", "abc"),
       chunked("3\r\nabc\r\n2;a=b\r\nde\r\n0\r\nTrailer: t\r\n\r\n"),
@@ -87,7 +86,7 @@ TEST(RequestReader, HoweverTheBytesAreCutTheResultIsTheSame) {
   }
 }
 
-TEST(RequestReader, WhatTwoReadersCouldReadDifferentlyIsRefused) {
+TEST(RequestReader, RejectsAmbiguousRequests) {
   const std::vector<std::pair<const char*, std::string>> all = {
       {"length and chunks", post("Content-Length: 3\r\nTransfer-Encoding: chunked\r\n")},
       {"chunks and length", post("Transfer-Encoding: chunked\r\nContent-Length: 3\r\n")},
@@ -100,7 +99,7 @@ TEST(RequestReader, WhatTwoReadersCouldReadDifferentlyIsRefused) {
       {"an empty length", post("Content-Length:\r\n")},
       {"gzip", post("Transfer-Encoding: gzip\r\n")},
       {"gzip, then chunks", post("Transfer-Encoding: gzip, chunked\r\n")},
-      {"chunks that are none", post("Transfer-Encoding: xchunked\r\n")},
+      {"an unknown transfer coding", post("Transfer-Encoding: xchunked\r\n")},
       {"chunks, quoted", post("Transfer-Encoding: \"chunked\"\r\n")},
       {"chunks twice", post("Transfer-Encoding: chunked\r\nTransfer-Encoding: chunked\r\n")},
       {"identity", post("Transfer-Encoding: identity\r\n")},
@@ -108,27 +107,27 @@ TEST(RequestReader, WhatTwoReadersCouldReadDifferentlyIsRefused) {
       {"a vertical tab before chunked", post("Transfer-Encoding: \vchunked\r\n")},
       {"a folded line", post("Transfer-Encoding:\r\n chunked\r\n")},
       {"a folded line, tabbed", post("A: b\r\n\tContent-Length: 3\r\n")},
-      {"a blank before the colon", post("Content-Length : 3\r\n", "abc")},
-      {"a blank before the name", "GET / HTTP/1.1\r\n Host: x\r\n\r\n"},
+      {"a space before the colon", post("Content-Length : 3\r\n", "abc")},
+      {"a space before the name", "GET / HTTP/1.1\r\n Host: x\r\n\r\n"},
       {"bare line feeds", "GET / HTTP/1.1\nHost: x\n\n"},
       {"a bare line feed in a value", post("A: b\nContent-Length: 3\r\n")},
       {"a bare carriage return", post("A: b\rContent-Length: 3\r\n")},
       {"NUL in a value", post(std::string("A: b\0c\r\n", 8))},
       {"DEL in a value", post("A: b\x7f\r\n")},
-      {"a name that is no token", post("A b: c\r\n")},
+      {"an invalid header name", post("A b: c\r\n")},
       {"a line without a colon", post("Content-Length 3\r\n")},
       {"an empty name", post(": c\r\n")},
-      {"a chunk's size that is no number", chunked("x\r\n\r\n")},
+      {"a non-numeric chunk size", chunked("x\r\n\r\n")},
       {"a negative chunk", chunked("-1\r\na\r\n")},
       {"a signed chunk", chunked("+1\r\na\r\n0\r\n\r\n")},
-      {"a chunk in 0x", chunked("0x1\r\na\r\n0\r\n\r\n")},
+      {"a chunk size with a 0x prefix", chunked("0x1\r\na\r\n0\r\n\r\n")},
       {"a chunk beyond 2^64", chunked("FFFFFFFFFFFFFFFFF\r\n")},
-      {"a chunk with a blank before it", chunked(" 1\r\na\r\n0\r\n\r\n")},
+      {"a space before the chunk size", chunked(" 1\r\na\r\n0\r\n\r\n")},
       {"a chunk without its line end", chunked("1\r\nab\r\n0\r\n\r\n")},
       {"a chunk that ends in a line feed", chunked("1\na\r\n0\r\n\r\n")},
       {"an extension with a line feed", chunked("1;a\nb\r\na\r\n0\r\n\r\n")},
       {"a long extension", chunked("1;" + std::string(200, 'a') + "\r\na\r\n0\r\n\r\n")},
-      {"a size with endless zeros", chunked(std::string(3'000, '0') + "1\r\na\r\n0\r\n\r\n")},
+      {"too many leading zeros", chunked(std::string(3'000, '0') + "1\r\na\r\n0\r\n\r\n")},
       {"a long trailer", chunked("0\r\nA: " + std::string(2'000, 'a') + "\r\n\r\n")},
       {"no host", "GET / HTTP/1.1\r\n\r\n"},
       {"two hosts", "GET / HTTP/1.1\r\nHost: a\r\nHost: b\r\n\r\n"},
@@ -139,13 +138,13 @@ TEST(RequestReader, WhatTwoReadersCouldReadDifferentlyIsRefused) {
       {"no target", "GET  HTTP/1.1\r\nHost: x\r\n\r\n"},
       {"a relative target", "GET x HTTP/1.1\r\nHost: x\r\n\r\n"},
       {"a target with a fragment", "GET /a#b HTTP/1.1\r\nHost: x\r\n\r\n"},
-      {"a target beyond ASCII", "GET /\xc3\xa9 HTTP/1.1\r\nHost: x\r\n\r\n"},
+      {"a non-ASCII target", "GET /\xc3\xa9 HTTP/1.1\r\nHost: x\r\n\r\n"},
       {"a target with a user", "GET http://u:p@a/ HTTP/1.1\r\nHost: x\r\n\r\n"},
-      {"the asterisk of another method", "GET * HTTP/1.1\r\nHost: x\r\n\r\n"},
+      {"an asterisk target with GET", "GET * HTTP/1.1\r\nHost: x\r\n\r\n"},
       {"a tunnel", "CONNECT a:443 HTTP/1.1\r\nHost: a\r\n\r\n"},
       {"HTTP/2", "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"},
       {"HTTP/0.9", "GET /\r\n\r\n"},
-      {"small letters", "GET / http/1.1\r\nHost: x\r\n\r\n"},
+      {"a lowercase protocol name", "GET / http/1.1\r\nHost: x\r\n\r\n"},
       {"TLS", std::string("\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03", 11)}};
   for (const auto& [what, bytes] : all) {
     EXPECT_EQ(read(bytes).state, RequestReader::State::kRefused) << what;
@@ -154,7 +153,7 @@ TEST(RequestReader, WhatTwoReadersCouldReadDifferentlyIsRefused) {
 }
 
 TEST(RequestReader, LimitsAreExact) {
-  // "GET / HTTP/1.1", "Host: x", "A: …" and the blank line, each with its CRLF: 16 + 9 + 5 + 2.
+  // The fixed parts take 32 bytes with their CRLFs: request line 16, Host 9, "A: " 5, empty line 2.
   const auto header_of = [](size_t bytes) {
     return "GET / HTTP/1.1\r\nHost: x\r\nA: " + std::string(bytes - 32, 'a') + "\r\n\r\n";
   };
@@ -169,7 +168,7 @@ TEST(RequestReader, LimitsAreExact) {
             "413 body_too_large ");
 }
 
-TEST(RequestReader, ARequestMayBeAllowedMoreByItsHeader) {
+TEST(RequestReader, BodyLimitOverrideRaisesLimitForSelectedRequests) {
   const BodyRule rule = [](const Request& request) {
     return request.path == "/import" && request.header("Authorization") == "me" ? 3'000 : 0;
   };
@@ -188,19 +187,19 @@ TEST(RequestReader, ARequestMayBeAllowedMoreByItsHeader) {
   EXPECT_EQ(state("/other", "me", 2'001), 413);
 }
 
-TEST(RequestReader, ABodyThatIsMostlyFramingIsTooLarge) {
+TEST(RequestReader, RejectsExcessiveChunkFraming) {
   std::string chunks;
   for (int i = 0; i < 1'500; ++i) chunks += "1;" + std::string(20, 'e') + "\r\nx\r\n";
   EXPECT_EQ(read(chunked(chunks + "0\r\n\r\n")).summary, "413 body_too_large ");
 }
 
-TEST(RequestReader, WhatATrailerSaysIsNoHeader) {
+TEST(RequestReader, DiscardsTrailerFields) {
   const std::string read_text =
       read(chunked("1\r\nx\r\n0\r\nIdempotency-Key: stolen\r\n\r\n")).summary;
   EXPECT_EQ(read_text, "POST /x keep|Host=x|Transfer-Encoding=chunked|x");
 }
 
-TEST(RequestReader, ABodyIsInvitedOnlyWhenTheClientWaitsForIt) {
+TEST(RequestReader, HandlesExpectHeader) {
   RequestReader reader({});
   const std::string header = post("Content-Length: 3\r\nExpect: 100-continue\r\n");
   EXPECT_EQ(reader.take(header), header.size());

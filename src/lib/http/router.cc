@@ -10,7 +10,7 @@ namespace {
 
 std::vector<std::string> split_path(std::string_view path) {
   std::vector<std::string> segments;
-  path.remove_prefix(1);  // the leading '/'
+  path.remove_prefix(1);  // Skip the leading '/'.
   for (;;) {
     const size_t end = path.find('/');
     segments.emplace_back(path.substr(0, end));
@@ -30,7 +30,8 @@ bool fits(const std::vector<std::string>& pattern, const std::vector<std::string
                     });
 }
 
-// Of two patterns that fit the same path the one with a literal in the earlier place.
+// Compares two patterns that match the same path. Returns true if `a` has a literal at the first
+// position where only one of them has a parameter.
 bool more_literal(const std::vector<std::string>& a, const std::vector<std::string>& b) {
   for (size_t i = 0; i < a.size(); ++i) {
     if (is_param(a[i]) != is_param(b[i])) return is_param(b[i]);
@@ -52,8 +53,8 @@ void Router::add(std::string method, std::string pattern, Handler handler,
                  std::vector<std::string> produces) {
   BOOKSTORE_CHECK(!pattern.empty() && pattern[0] == '/', pattern);
   for (const Entry& entry : entries_) {
-    BOOKSTORE_CHECK(entry.method != method || entry.pattern != pattern, method, " ", pattern,
-                    " twice");
+    BOOKSTORE_CHECK(entry.method != method || entry.pattern != pattern, "duplicate route ",
+                    method, " ", pattern);
   }
   std::vector<std::string> segments = split_path(pattern);
   entries_.push_back({std::move(method), std::move(pattern), std::move(segments),
@@ -87,7 +88,8 @@ Router::Match Router::match(std::string_view method, std::string_view path) cons
     }
     segment = std::move(*decoded);
   }
-  const Entry* best = nullptr;  // decides the pattern; the method is looked up among its equals
+  // Select the pattern first, then look up the method among the routes with that pattern.
+  const Entry* best = nullptr;
   for (const Entry& entry : entries_) {
     if (!fits(entry.segments, segments)) continue;
     if (best == nullptr || more_literal(entry.segments, best->segments)) best = &entry;

@@ -11,74 +11,80 @@
 
 namespace bookstore::http {
 
-// One request and the duty to answer it once. An exchange that is dropped without an answer
-// answers 500 by itself: no client waits for ever.
+// One request and the means to respond to it exactly once. If an exchange is destroyed without a
+// response, it responds with 500, so the client never waits indefinitely. Thread-safe, except for
+// take_body().
 class Exchange {
  public:
   virtual ~Exchange() = default;
-  // Does not change while the exchange lives, but for take_body().
+  // Returns the request, which only take_body() modifies.
   virtual const Request& request() const = 0;
-  // Moves the body out, for handlers that must know when it leaves memory. Not thread-safe.
+  // Moves the body out, for handlers that must control when it is wiped. Not thread-safe.
   virtual std::string take_body() = 0;
-  // Any thread. Only the first answer counts; one for a client that is gone goes nowhere.
+  // Sends the response. Ignored if a response was already sent or the client has disconnected.
   virtual void respond(Response response) = 0;
-  // Answers with Server-Sent Events instead: begin() sends the head (and what its body has), each
-  // send() one or more whole events, and the client hears them at once; finish() ends the stream,
-  // and so does dropping the exchange. Who does not read, or is one too many, is cut off: closed()
-  // tells. In the order of the calls; any thread.
+  // Responds with a stream of Server-Sent Events instead. begin_stream() sends the headers and body
+  // of `head`, and each send() immediately sends one or more complete events. finish() or
+  // destroying the exchange ends the stream. Calls take effect in order. If the client reads too
+  // slowly or the server's stream limit is reached, closed() becomes true.
   virtual void begin(Response head) = 0;
   virtual void send(std::string events) = 0;
   virtual void finish() = 0;
-  // The connection was lost before the answer, or before its end. Any thread.
+  // Returns true if the connection was closed before the response was complete.
   virtual bool closed() const = 0;
-  // `closed` runs once, on the HTTP thread, when that happens; at once if it already has.
+  // Registers a callback that runs once on the HTTP thread when closed() becomes true, or as soon
+  // as possible if it already is. Replaces any earlier callback.
   virtual void on_close(std::function<void()> closed) = 0;
 };
 
-// Runs on the HTTP thread: must not block. Keeps the exchange to answer later, from any thread.
+// Handles a request. Runs on the HTTP thread and must not block. It may keep the exchange and
+// respond later from any thread.
 using Handler = std::function<void(std::shared_ptr<Exchange>)>;
 
+// The method and path pattern of a registered handler.
 struct Route {
   std::string method;
   std::string pattern;
 };
 
-// Fixed before the server starts, then read only.
-// GET routes answer HEAD too; OPTIONS (also of "*", for the server as a whole) and 405 with Allow
-// come by themselves.
+// Maps a request's method and path to a handler. GET routes also serve HEAD. OPTIONS (including
+// "OPTIONS *") and 405 responses with an Allow header are generated automatically. Configure the
+// router before the server starts; after that it is read-only and thread-safe.
 class Router {
  public:
-  // Pattern: "/v1/books/{id}/similar". A parameter is one whole segment, never empty; a literal
-  // segment wins over a parameter. CHECK-fails on the same route twice.
-  // `produces` are the media types of its good answers: a request that accepts none of them is
-  // refused (406) before the handler sees it.
+  // Registers a route with a pattern such as "/v1/books/{id}/similar". A parameter matches one
+  // non-empty segment, and a literal segment takes precedence over a parameter. `produces` lists
+  // the media types of successful responses; a request that accepts none of them gets 406 without
+  // reaching the handler. CHECK-fails on a duplicate route.
   void add(std::string method, std::string pattern, Handler handler,
            std::vector<std::string> produces = {"application/json"});
 
-  // Replaces the handler of each route added so far by what `wrap` makes of it: for what holds for
-  // all of them.
+  // Applies middleware: replaces the handler of every route added so far with the result of `wrap`.
   void wrap_handlers(const std::function<Handler(const Route&, Handler)>& wrap);
 
+  // The result of match(). The pointers refer to data owned by the router.
   struct Match {
     enum class Kind { kHandler, kOptions, kMethodNotAllowed, kNotFound, kBadPath };
     Kind kind = Kind::kNotFound;
-    const Handler* handler = nullptr;                    // kHandler
-    const std::vector<std::string>* produces = nullptr;  // kHandler
-    std::string pattern;                                 // for metrics; empty when nothing matched
+    const Handler* handler = nullptr;  // Set for kHandler.
+    const std::vector<std::string>* produces = nullptr;  // Set for kHandler.
+    std::string pattern;  // The route's pattern, used as a metric label. Empty if no route matched.
     std::map<std::string, std::string> path_params;
-    std::string allow;  // kOptions, kMethodNotAllowed: "GET, HEAD, OPTIONS"
+    // The Allow header for kOptions and kMethodNotAllowed: "GET, HEAD, OPTIONS".
+    std::string allow;
   };
+  // Finds the route for a percent-encoded path without a query.
   Match match(std::string_view method, std::string_view path) const;
 
-  // What is answered where no route is, if anything: a page for people. Without one it is a
-  // problem.
+  // Produces the response, such as an HTML page, for a path that has no route. If it is unset or
+  // returns nullopt, the server responds with a 404 problem.
   using Nowhere = std::function<std::optional<Response>(const Request&)>;
   void set_nowhere(Nowhere nowhere) { nowhere_ = std::move(nowhere); }
   std::optional<Response> nowhere(const Request& request) const {
     return nowhere_ ? nowhere_(request) : std::nullopt;
   }
 
-  // What was added, for the test that compares it with /openapi.json.
+  // Returns all registered routes. A test compares them with /openapi.json.
   std::vector<Route> routes() const;
 
  private:

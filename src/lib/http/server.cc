@@ -21,10 +21,13 @@ namespace {
 
 using Acceptor = asio::basic_socket_acceptor<Tcp, Executor>;
 
-// So many connections above the limit are told so; those beyond are just closed.
+// Up to this many connections above the limit get a 503. Further ones are closed without a
+// response.
 constexpr size_t kShedAtOnceMax = 64;
-constexpr base::DurationMs kAcceptPauseMs = 100;   // after an accept that failed (no descriptors)
-constexpr base::DurationMs kLimitEveryMs = 5'000;  // a line about a limit that is reached
+// Delay after a failed accept, for example when file descriptors are exhausted.
+constexpr base::DurationMs kAcceptPauseMs = 100;
+// Throttling window for warnings about connection limits.
+constexpr base::DurationMs kLimitEveryMs = 5'000;
 
 absl::Status bind_error(const ErrorCode& error, const std::string& listen) {
   if (error == asio::error::address_in_use) {
@@ -36,7 +39,7 @@ absl::Status bind_error(const ErrorCode& error, const std::string& listen) {
   return absl::UnavailableError(absl::StrCat("cannot listen on ", listen, ": ", error.message()));
 }
 
-// One address on which connections are taken.
+// A listening socket and the timer that delays the retry of a failed accept.
 struct Door {
   explicit Door(const Executor& executor) : acceptor(executor), pause(executor) {}
 
@@ -49,11 +52,11 @@ struct Door {
     return error;
   }
 
-  Acceptor acceptor;  // HTTP thread, once it runs
+  Acceptor acceptor;  // Used only by the HTTP thread after start().
   Timer pause;
 };
 
-// A machine without IPv6, or without its loopback address, says one of these.
+// Returns true for the bind errors of a host without IPv6 or without its loopback address.
 bool has_no_such_address(const ErrorCode& error) {
   return error == asio::error::address_family_not_supported ||
          error == boost::system::errc::address_not_available;
@@ -80,15 +83,16 @@ class Server::Impl : public std::enable_shared_from_this<Impl> {
 
   const std::shared_ptr<ServerCore> core_;
   asio::executor_work_guard<Executor> work_;
-  std::list<Door> doors_;  // all have one port
+  std::list<Door> doors_;  // All use the same port.
   std::thread thread_;
 
-  std::mutex mutex_;  // guards finished_
+  std::mutex mutex_;  // Guards finished_.
   std::condition_variable finished_changed_;
-  bool finished_ = false;  // the loop has ended
+  bool finished_ = false;  // The event loop has exited.
 };
 
-// `localhost` is both loopback addresses, whatever this machine's files say: browsers know it so.
+// Returns the endpoints to bind, or none if the host cannot be resolved. Like browsers, treats
+// `localhost` as both loopback addresses regardless of /etc/hosts.
 std::vector<Tcp::endpoint> Server::Impl::endpoints_of(const Address& address) {
   const auto port = static_cast<uint16_t>(address.port);
   if (address.host == "localhost") {
@@ -132,7 +136,8 @@ void Server::Impl::run() {
     const std::lock_guard lock(core_->mutex);
     core_->stopped = true;
   }
-  // Answers that were posted between the two lines above: run, they find their session closed.
+  // Run tasks that were posted after run() returned but before `stopped` was set. Their sessions
+  // are already closed.
   core_->io.restart();
   core_->io.poll();
   const std::lock_guard lock(mutex_);
@@ -150,7 +155,7 @@ void Server::Impl::accept(Door& door) {
 void Server::Impl::on_accept(Door& door, const ErrorCode& error, Socket socket) {
   if (core_->draining || error == asio::error::operation_aborted) return;
   if (error) {
-    tell_limit("connections_not_accepted", error.message());
+    tell_limit("accept_failed", error.message());
     door.pause.expires_after(std::chrono::milliseconds(kAcceptPauseMs));
     door.pause.async_wait([this, &door](const ErrorCode& canceled) {
       if (!canceled) accept(door);
@@ -159,16 +164,16 @@ void Server::Impl::on_accept(Door& door, const ErrorCode& error, Socket socket) 
   }
   if (core_->sessions.size() >= core_->config.connections_max) close_longest_idle();
   const size_t open = core_->sessions.size();
-  if (open >= core_->config.connections_max) tell_limit("connections_full", "");
+  if (open >= core_->config.connections_max) tell_limit("connection_limit_reached", "");
   if (open < core_->config.connections_max) {
     std::make_shared<Session>(core_, std::move(socket))->start();
   } else if (open < core_->config.connections_max + kShedAtOnceMax) {
     std::make_shared<Session>(core_, std::move(socket))->shed();
-  }  // else the socket closes here
+  }  // Otherwise the socket is closed when it goes out of scope.
   accept(door);
 }
 
-// Told of each connection that meets the limit; the log counts them.
+// Logs a throttled warning for a connection that was rejected or could not be accepted.
 void Server::Impl::tell_limit(std::string_view event, const std::string& reason) {
   telemetry::Throttle(event, core_->config.listen, kLimitEveryMs)
       .log(telemetry::Level::kWarning, {{"listen", core_->config.listen},
@@ -186,13 +191,13 @@ void Server::Impl::close_longest_idle() {
 }
 
 void Server::Impl::close_everything() {
-  // close() may end a session and so change the set.
+  // Iterate over a copy, because close() removes the session from the set.
   const std::vector<Session*> sessions(core_->sessions.begin(), core_->sessions.end());
   const auto unanswered = std::count_if(sessions.begin(), sessions.end(),
                                         [](const Session* session) { return session->handling(); });
   if (unanswered > 0) {
-    telemetry::log(telemetry::Level::kWarning, "requests_cut_at_drain",
-                   {{"listen", core_->config.listen}, {"running", std::to_string(unanswered)}});
+    telemetry::log(telemetry::Level::kWarning, "requests_aborted_at_shutdown",
+                   {{"listen", core_->config.listen}, {"in_flight", std::to_string(unanswered)}});
   }
   for (Session* session : sessions) {
     if (core_->sessions.contains(session)) session->close();

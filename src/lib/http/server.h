@@ -14,7 +14,7 @@
 
 namespace bookstore::http {
 
-// The codes of the problems that the server and the router answer by themselves.
+// The problem codes of the error responses that the server generates itself.
 inline constexpr std::string_view kServerProblemCodes[] = {"malformed_request",
                                                            "no_such_route",
                                                            "method_not_allowed",
@@ -27,53 +27,61 @@ inline constexpr std::string_view kServerProblemCodes[] = {"malformed_request",
                                                            "timeout",
                                                            "internal"};
 
-// HTTP/1.1 on one thread: parsing, writing and routing never block, so one is enough, and what a
-// connection owns needs no lock. Handlers hand work to other threads and answer from there.
+// An HTTP/1.1 server with a single event loop thread, the "HTTP thread". Parsing, routing and
+// writing never block, and per-connection state needs no locks. Handlers pass blocking work to
+// other threads and respond from there.
 //
-// At each limit: header block → 431, body → 413, malformed → 400, slow request → 408, slow or idle
-// reader → closed, too many connections → the one that has been idle longest is closed, or 503
-// `overloaded` when none is idle, a handler that does not answer in handler_ms → 503 `timeout`.
-// After a request that could not be read the connection is closed. Answers to pipelined requests
-// keep their order. Every answer carries the traceparent of its request, a child of the client's if
-// that was valid, and X-Request-Id, the client's own or the trace's id.
+// Limits and errors:
+// - Header too large: 431. Body too large: 413. Malformed request: 400. Slow request: 408. The
+//   connection is closed after each of these.
+// - Idle connection or slow reader: the connection is closed.
+// - Too many connections: the longest-idle one is closed, or the new one gets 503 `overloaded` if
+//   none is idle.
+// - No response within handler_timeout_ms: 503 `timeout`.
+//
+// Pipelined requests get their responses in order. Every response has a traceparent header (a child
+// of the client's, if valid) and an X-Request-Id header (the client's, if valid, or the trace id).
 class Server {
  public:
   struct Config {
-    // HOST:PORT, port 0 for any. `localhost` is both loopback addresses, 127.0.0.1 and ::1, where
-    // the machine has both: a browser may take either.
+    // HOST:PORT. Port 0 selects a free port. `localhost` binds 127.0.0.1 and, if available, ::1,
+    // because a browser may use either.
     std::string listen;
     size_t body_bytes_max = 64 * 1024;
-    BodyRule body_rule = nullptr;  // which requests may bring more; on the HTTP thread
+    BodyRule body_rule = nullptr;  // Optional. Called on the HTTP thread.
     size_t header_bytes_max = 8 * 1024;
     size_t connections_max = 1'024;
-    // From the first byte of a request to its last; also from the connection to that first byte.
+    // Limits the time to receive a request, and the wait for a new connection's first byte.
     base::DurationMs request_ms = 10'000;
-    base::DurationMs idle_ms = 60'000;     // between requests of a kept connection
-    base::DurationMs handler_ms = 40'000;  // longer than the longest `Prefer: wait`
+    base::DurationMs idle_ms = 60'000;  // Between requests on a keep-alive connection.
+    base::DurationMs handler_ms = 40'000;  // Must exceed the longest `Prefer: wait`.
     base::DurationMs write_ms = 10'000;
-    // Open streams of events are never idle: without a limit of their own they would take every
-    // connection. One more is told 503 `overloaded`.
+    // Event streams are never idle, so they could occupy every connection without their own limit.
+    // Further streams get 503 `overloaded`.
     size_t streams_max = 768;
-    size_t stream_bytes_max = 256 * 1024;  // that wait for a slow reader; then it is closed
-    // Between two writes of a stream: proxies close what is silent, and a client that vanished
-    // without a word is noticed.
+    // A stream is closed if more than this is queued for a slow reader.
+    size_t stream_bytes_max = 256 * 1024;
+    // Maximum interval between writes on a stream. Heartbeats keep proxies from closing the
+    // connection and detect dead clients.
     base::DurationMs heartbeat_ms = 15'000;
-    CrossOrigin cross_origin;  // whose pages may use it from a browser
+    CrossOrigin cross_origin;  // The CORS policy.
   };
 
-  // All but config outlive the server. `metrics` may be null.
+  // `router`, `clock`, `random` and `metrics` must outlive the server. `metrics` may be null.
   Server(Config config, const Router& router, const base::Clock& clock, base::Random& random,
          telemetry::Registry* metrics = nullptr);
-  // Shuts down without grace if nobody did.
+  // Calls shutdown() without a grace period.
   ~Server();
   Server(const Server&) = delete;
   Server& operator=(const Server&) = delete;
 
-  // Binds and starts serving. The port bound; AlreadyExists when it is taken; InvalidArgument for
-  // an address that is none.
+  // Binds the address, starts the HTTP thread and returns the bound port. Returns INVALID_ARGUMENT
+  // for an invalid address, ALREADY_EXISTS if it is in use, and PERMISSION_DENIED or UNAVAILABLE
+  // for other bind errors.
   absl::StatusOr<int> start();
-  // Stops accepting, closes idle connections, lets exchanges in flight be answered until the
-  // deadline, then closes everything and joins. Idempotent; not from a handler.
+  // Stops accepting, closes idle connections and lets in-flight requests finish until `deadline`.
+  // Then closes the remaining connections and joins the thread. Idempotent. Must not be called from
+  // a handler.
   void shutdown(base::Deadline deadline);
 
  private:

@@ -20,7 +20,7 @@ using ::testing::HasSubstr;
 using ::testing::Not;
 using ::testing::StartsWith;
 
-TEST_F(ServerTest, AnswersARequestWithSecurityHeaders) {
+TEST_F(ServerTest, ResponseHasSecurityHeaders) {
   start();
   const Response response = get("/hello?x=1");
   EXPECT_EQ(response.status, 200);
@@ -30,7 +30,7 @@ TEST_F(ServerTest, AnswersARequestWithSecurityHeaders) {
   EXPECT_TRUE(response.headers.has("Date"));
 }
 
-TEST_F(ServerTest, AConnectionServesManyRequests) {
+TEST_F(ServerTest, KeepAliveConnectionServesManyRequests) {
   start();
   Client client("127.0.0.1", port_, clock_);
   for (int i = 0; i < 50; ++i) {
@@ -41,7 +41,7 @@ TEST_F(ServerTest, AConnectionServesManyRequests) {
   }
 }
 
-TEST_F(ServerTest, AnswersOfPipelinedRequestsKeepTheirOrder) {
+TEST_F(ServerTest, PipelinedResponsesKeepRequestOrder) {
   start();
   RawConnection connection(port_);
   connection.send(
@@ -58,7 +58,7 @@ TEST_F(ServerTest, AnswersOfPipelinedRequestsKeepTheirOrder) {
   EXPECT_LT(two, three);
 }
 
-TEST_F(ServerTest, HeadGivesTheHeadersOfGetWithoutABody) {
+TEST_F(ServerTest, HeadReturnsGetHeadersWithoutBody) {
   start();
   const std::string text =
       exchange_raw("HEAD /hello HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n");
@@ -67,7 +67,7 @@ TEST_F(ServerTest, HeadGivesTheHeadersOfGetWithoutABody) {
   EXPECT_THAT(text, ::testing::EndsWith("\r\n\r\n"));
 }
 
-TEST_F(ServerTest, OtherMethodsGet405WithAllowAndOptionsIsAnswered) {
+TEST_F(ServerTest, UnsupportedMethodAndOptionsReturnAllowHeader) {
   start();
   const Response refused = get("/hello", "DELETE");
   EXPECT_EQ(refused.status, 405);
@@ -79,7 +79,7 @@ TEST_F(ServerTest, OtherMethodsGet405WithAllowAndOptionsIsAnswered) {
   EXPECT_FALSE(options.headers.has("Content-Length"));
 }
 
-TEST_F(ServerTest, UnknownPathsAre404Problems) {
+TEST_F(ServerTest, UnknownPathReturns404Problem) {
   start();
   const Response response = get("/nothing");
   EXPECT_EQ(response.status, 404);
@@ -87,7 +87,7 @@ TEST_F(ServerTest, UnknownPathsAre404Problems) {
   EXPECT_THAT(response.body, HasSubstr("trace_id"));
 }
 
-TEST_F(ServerTest, MalformedRequestsAre400Problems) {
+TEST_F(ServerTest, MalformedRequestReturns400Problem) {
   start();
   for (const char* bytes :
        {"GARBAGE\r\n\r\n", "GET /hello\r\n\r\n", "GET /hello HTTP/3.0\r\nHost: x\r\n\r\n",
@@ -106,7 +106,7 @@ TEST_F(ServerTest, MalformedRequestsAre400Problems) {
   }
 }
 
-TEST_F(ServerTest, ARequestThatIsCutOffIs400AndANeverBegunOneIsNothing) {
+TEST_F(ServerTest, TruncatedRequestReturns400AndEmptyConnectionIsClosed) {
   start();
   RawConnection cut(port_);
   cut.send("POST /echo/x HTTP/1.1\r\nHost: x\r\nContent-Length: 10\r\n\r\nabc");
@@ -117,7 +117,7 @@ TEST_F(ServerTest, ARequestThatIsCutOffIs400AndANeverBegunOneIsNothing) {
   EXPECT_EQ(nothing.read(), "");
 }
 
-TEST_F(ServerTest, BodiesAreLimitedExactlyAlsoInChunks) {
+TEST_F(ServerTest, BodyLimitAppliesToPlainAndChunkedBodies) {
   config_.body_bytes_max = 1'000;
   start();
   Client client("127.0.0.1", port_, clock_);
@@ -132,14 +132,14 @@ TEST_F(ServerTest, BodiesAreLimitedExactlyAlsoInChunks) {
   EXPECT_THAT(text, StartsWith("HTTP/1.1 413 Content Too Large\r\n"));
 }
 
-TEST_F(ServerTest, HeadersAreLimited) {
+TEST_F(ServerTest, OversizedHeaderReturns431) {
   start();
   const std::string text =
       exchange_raw("GET /hello HTTP/1.1\r\nHost: x\r\nX: " + std::string(9'000, 'a') + "\r\n\r\n");
   EXPECT_THAT(text, StartsWith("HTTP/1.1 431"));
 }
 
-TEST_F(ServerTest, ASlowRequestIs408) {
+TEST_F(ServerTest, SlowHeaderReturns408) {
   config_.request_ms = 50;
   start();
   RawConnection connection(port_);
@@ -147,7 +147,7 @@ TEST_F(ServerTest, ASlowRequestIs408) {
   EXPECT_THAT(connection.read(), StartsWith("HTTP/1.1 408 Request Timeout\r\n"));
 }
 
-TEST_F(ServerTest, AnIdleConnectionIsClosed) {
+TEST_F(ServerTest, IdleConnectionIsClosed) {
   config_.idle_ms = 50;
   start();
   RawConnection connection(port_);
@@ -155,14 +155,14 @@ TEST_F(ServerTest, AnIdleConnectionIsClosed) {
   EXPECT_THAT(connection.read(), ::testing::EndsWith("hello"));
 }
 
-TEST_F(ServerTest, AConnectionThatNeverSaysAnythingIsClosed) {
+TEST_F(ServerTest, ConnectionWithoutRequestIsClosed) {
   config_.request_ms = 50;
   start();
   RawConnection connection(port_);
   EXPECT_EQ(connection.read(), "");
 }
 
-TEST_F(ServerTest, ABodyThatDripsIs408) {
+TEST_F(ServerTest, SlowBodyReturns408) {
   config_.request_ms = 50;
   start();
   RawConnection connection(port_);
@@ -170,7 +170,7 @@ TEST_F(ServerTest, ABodyThatDripsIs408) {
   EXPECT_THAT(connection.read(), StartsWith("HTTP/1.1 408 Request Timeout\r\n"));
 }
 
-TEST_F(ServerTest, AReaderThatTakesNothingIsClosed) {
+TEST_F(ServerTest, StalledReaderIsDisconnected) {
   config_.write_ms = 50;
   const std::string large(64 << 20, 'x');
   router_.add("GET", "/large", [&large](const std::shared_ptr<Exchange>& exchange) {
@@ -182,14 +182,14 @@ TEST_F(ServerTest, AReaderThatTakesNothingIsClosed) {
   while (metrics_.render().find("route=\"/large\",status=\"200\"} 1") == std::string::npos) {
     std::this_thread::yield();
   }
-  RawConnection other(port_);  // the server goes on meanwhile
+  RawConnection other(port_);  // The server keeps serving other clients.
   other.send("GET /hello HTTP/1.1\r\nHost: x\r\n\r\n");
   EXPECT_THAT(other.read("hello"), HasSubstr("200 OK"));
-  server_->shutdown(soon());  // returns once the last connection is closed
+  server_->shutdown(soon());  // Returns once the last connection is closed.
   EXPECT_LT(connection.read().size(), large.size());
 }
 
-TEST_F(ServerTest, AHandlerThatNeverAnswersIs503AndItsLateAnswerGoesNowhere) {
+TEST_F(ServerTest, HandlerTimeoutReturns503AndDiscardsLateResponse) {
   const telemetry::CapturedLog log;
   config_.handler_ms = 50;
   start();
@@ -202,16 +202,16 @@ TEST_F(ServerTest, AHandlerThatNeverAnswersIs503AndItsLateAnswerGoesNowhere) {
   const std::string text = connection.read();
   EXPECT_THAT(text, HasSubstr("hello"));
   EXPECT_THAT(text, Not(HasSubstr("too late")));
-  EXPECT_THAT(log.of("answer_timed_out"), ElementsAre(HasSubstr("route=/later ms=")));
+  EXPECT_THAT(log.of("handler_timed_out"), ElementsAre(HasSubstr("route=/later ms=")));
 }
 
-TEST_F(ServerTest, ADroppedExchangeAndAThrowingHandlerAre500) {
+TEST_F(ServerTest, DroppedExchangeAndHandlerExceptionReturn500) {
   start();
   EXPECT_EQ(get("/dropped").status, 500);
   EXPECT_EQ(get("/throws").status, 500);
 }
 
-TEST_F(ServerTest, ExpectContinueIsAnswered) {
+TEST_F(ServerTest, ExpectHeaderGets100Continue) {
   start();
   RawConnection connection(port_);
   connection.send(
@@ -222,18 +222,18 @@ TEST_F(ServerTest, ExpectContinueIsAnswered) {
   EXPECT_THAT(connection.read(), HasSubstr("x:abc"));
 }
 
-TEST_F(ServerTest, AHalfClosedClientStillGetsItsAnswer) {
+TEST_F(ServerTest, HalfClosedClientReceivesResponse) {
   start();
   RawConnection connection(port_);
   connection.send("GET /later HTTP/1.1\r\nHost: x\r\n\r\n");
   connection.finish_sending();
   const auto exchange = shelf_.take();
   ASSERT_NE(exchange, nullptr);
-  exchange->respond(text_response(200, "patience"));
-  EXPECT_THAT(connection.read(), HasSubstr("patience"));
+  exchange->respond(text_response(200, "delayed"));
+  EXPECT_THAT(connection.read(), HasSubstr("delayed"));
 }
 
-TEST_F(ServerTest, ALostClientIsNoticedWhileTheHandlerWorks) {
+TEST_F(ServerTest, DisconnectIsDetectedWhileHandlerRuns) {
   start();
   RawConnection connection(port_);
   connection.send("GET /later HTTP/1.1\r\nHost: x\r\n\r\n");
@@ -254,7 +254,7 @@ TEST_F(ServerTest, ALostClientIsNoticedWhileTheHandlerWorks) {
   EXPECT_TRUE(exchange->closed());
 }
 
-TEST_F(ServerTest, TooManyConnectionsAreToldSo) {
+TEST_F(ServerTest, ConnectionAboveLimitGets503) {
   const telemetry::CapturedLog log;
   config_.connections_max = 1;
   start();
@@ -266,30 +266,30 @@ TEST_F(ServerTest, TooManyConnectionsAreToldSo) {
   EXPECT_THAT(second.read(), HasSubstr("\"code\":\"overloaded\""));
   busy->respond(text_response(200, "still served"));
   EXPECT_THAT(first.read("still served"), HasSubstr("200 OK"));
-  EXPECT_THAT(log.of("connections_full"),
-              ElementsAre("connections_full listen=127.0.0.1:0 open=1"));
+  EXPECT_THAT(log.of("connection_limit_reached"),
+              ElementsAre("connection_limit_reached listen=127.0.0.1:0 open=1"));
 }
 
-TEST_F(ServerTest, WithoutDescriptorsItSaysSoAndGoesOnWhenThereAreSome) {
+TEST_F(ServerTest, DescriptorExhaustionIsLoggedAndAcceptResumes) {
   const telemetry::CapturedLog log;
   start();
   rlimit usual{};
   ASSERT_EQ(getrlimit(RLIMIT_NOFILE, &usual), 0);
-  const int next = dup(STDERR_FILENO);  // what the connection's own end will have
+  const int next = dup(STDERR_FILENO);  // The descriptor that the client socket will get.
   close(next);
   const rlimit one_more{static_cast<rlim_t>(next) + 1, usual.rlim_max};
   ASSERT_EQ(setrlimit(RLIMIT_NOFILE, &one_more), 0);
   RawConnection connection(port_);
   connection.send("GET /hello HTTP/1.1\r\nHost: x\r\n\r\n");
   const auto by = base::Deadline::after(clock_, 20'000);
-  while (log.of("connections_not_accepted").empty() && !by.passed(clock_))
+  while (log.of("accept_failed").empty() && !by.passed(clock_))
     std::this_thread::yield();
   ASSERT_EQ(setrlimit(RLIMIT_NOFILE, &usual), 0);
-  EXPECT_THAT(log.of("connections_not_accepted"), ElementsAre(HasSubstr("error=\"Too many open")));
+  EXPECT_THAT(log.of("accept_failed"), ElementsAre(HasSubstr("error=\"Too many open")));
   EXPECT_THAT(connection.read("hello"), HasSubstr("200 OK"));
 }
 
-TEST_F(ServerTest, TheConnectionThatWasIdleLongestMakesRoom) {
+TEST_F(ServerTest, LongestIdleConnectionIsEvictedAtLimit) {
   config_.connections_max = 2;
   start();
   RawConnection oldest(port_), newer(port_);
@@ -302,11 +302,11 @@ TEST_F(ServerTest, TheConnectionThatWasIdleLongestMakesRoom) {
   third.send("GET /hello HTTP/1.1\r\nHost: x\r\n\r\n");
   EXPECT_THAT(third.read("hello"), HasSubstr("200 OK"));
   EXPECT_EQ(oldest.read(), "");
-  busy->respond(text_response(200, "patience"));
-  EXPECT_THAT(newer.read("patience"), HasSubstr("200 OK"));
+  busy->respond(text_response(200, "delayed"));
+  EXPECT_THAT(newer.read("delayed"), HasSubstr("200 OK"));
 }
 
-TEST_F(ServerTest, AfterARequestThatCannotBeReadNothingMoreIsRead) {
+TEST_F(ServerTest, ConnectionIsClosedAfterMalformedRequest) {
   start();
   const std::string text = exchange_raw(
       "POST /echo/x HTTP/1.1\r\nHost: x\r\nContent-Length: 3\r\nTransfer-Encoding: chunked\r\n\r\n"
@@ -316,7 +316,7 @@ TEST_F(ServerTest, AfterARequestThatCannotBeReadNothingMoreIsRead) {
   EXPECT_THAT(text, Not(HasSubstr("200 OK")));
 }
 
-TEST_F(ServerTest, OnlyMediaTypesThatTheClientAcceptsAreSent) {
+TEST_F(ServerTest, UnacceptableMediaTypeReturns406) {
   start();
   Client client("127.0.0.1", port_, clock_);
   const auto ask = [&](const std::string& accept) {
@@ -327,7 +327,7 @@ TEST_F(ServerTest, OnlyMediaTypesThatTheClientAcceptsAreSent) {
   EXPECT_EQ(ask("text/plain;q=0, */*"), 406);
 }
 
-TEST_F(ServerTest, TheTraceOfTheClientGoesOnAndAnUnreadableOneDoesNot) {
+TEST_F(ServerTest, PropagatesOnlyValidTraceparent) {
   start();
   Client client("127.0.0.1", port_, clock_);
   const std::string trace = "4bf92f3577b34da6a3ce929d0e0e4736", span = "00f067aa0ba902b7";
@@ -348,7 +348,7 @@ TEST_F(ServerTest, TheTraceOfTheClientGoesOnAndAnUnreadableOneDoesNot) {
   EXPECT_THAT(std::string(twice.get("traceparent")), Not(HasSubstr(trace)));
 }
 
-TEST_F(ServerTest, ARequestIdOfTheClientComesBackIfItIsHarmless) {
+TEST_F(ServerTest, EchoesOnlySafeRequestId) {
   start();
   Client client("127.0.0.1", port_, clock_);
   const auto ask = [&](const std::string& id) {
@@ -364,21 +364,21 @@ TEST_F(ServerTest, ARequestIdOfTheClientComesBackIfItIsHarmless) {
   }
 }
 
-TEST_F(ServerTest, ShutdownFinishesWhatRunsAndTakesNothingNew) {
+TEST_F(ServerTest, ShutdownFinishesInFlightRequestsAndRejectsNewConnections) {
   start();
   RawConnection idle(port_), busy(port_);
   busy.send("GET /later HTTP/1.1\r\nHost: x\r\n\r\n");
   const auto exchange = shelf_.take();
   ASSERT_NE(exchange, nullptr);
   std::thread stopper([&] { server_->shutdown(soon()); });
-  EXPECT_EQ(idle.read(), "");  // closed at once: the drain has begun
+  EXPECT_EQ(idle.read(), "");  // Draining closes idle connections immediately.
   EXPECT_FALSE(RawConnection(port_).connected());
   exchange->respond(text_response(200, "finished"));
   EXPECT_THAT(busy.read(), AllOf(HasSubstr("finished"), HasSubstr("Connection: close")));
   stopper.join();
 }
 
-TEST_F(ServerTest, ShutdownClosesAtItsDeadlineWhatDoesNotFinish) {
+TEST_F(ServerTest, ShutdownClosesUnfinishedRequestsAtDeadline) {
   const telemetry::CapturedLog log;
   start();
   RawConnection busy(port_);
@@ -388,12 +388,12 @@ TEST_F(ServerTest, ShutdownClosesAtItsDeadlineWhatDoesNotFinish) {
   server_->shutdown(base::Deadline::after(clock_, 20));
   EXPECT_EQ(busy.read(), "");
   EXPECT_TRUE(exchange->closed());
-  EXPECT_THAT(log.of("requests_cut_at_drain"),
-              ElementsAre("requests_cut_at_drain listen=127.0.0.1:0 running=1"));
-  exchange->respond(text_response(200, "nobody listens"));
+  EXPECT_THAT(log.of("requests_aborted_at_shutdown"),
+              ElementsAre("requests_aborted_at_shutdown listen=127.0.0.1:0 in_flight=1"));
+  exchange->respond(text_response(200, "discarded"));
 }
 
-TEST_F(ServerTest, AnAddressInUseAndAWrongOneAreToldApart) {
+TEST_F(ServerTest, StartDistinguishesAddressInUseFromInvalidAddress) {
   start();
   Server::Config taken{.listen = "127.0.0.1:" + std::to_string(port_)};
   EXPECT_EQ(Server(taken, router_, clock_, random_).start().status().code(),
@@ -402,7 +402,7 @@ TEST_F(ServerTest, AnAddressInUseAndAWrongOneAreToldApart) {
             absl::StatusCode::kInvalidArgument);
 }
 
-TEST_F(ServerTest, AnswersAreCountedByRouteAndStatus) {
+TEST_F(ServerTest, ResponsesAreCountedByRouteAndStatus) {
   start();
   get("/hello");
   get("/nothing");
@@ -411,7 +411,7 @@ TEST_F(ServerTest, AnswersAreCountedByRouteAndStatus) {
   EXPECT_THAT(text, HasSubstr("bookstore_http_requests_total{route=\"none\",status=\"404\"} 1"));
 }
 
-TEST_F(ServerTest, TheClientOpensAKeptConnectionAnewWhenItWasClosed) {
+TEST_F(ServerTest, ClientReconnectsAfterIdleClose) {
   config_.idle_ms = 20;
   start();
   Client client("127.0.0.1", port_, clock_);
@@ -420,11 +420,12 @@ TEST_F(ServerTest, TheClientOpensAKeptConnectionAnewWhenItWasClosed) {
     ASSERT_TRUE(response.ok()) << base::describe(response.status());
     RawConnection idle(port_);
     idle.send("GET /hello HTTP/1.1\r\nHost: x\r\n\r\n");
-    idle.read();  // returns when an idle connection was closed, so ours was too
+    // Returns at the idle timeout, which has then also closed the client's connection.
+    idle.read();
   }
 }
 
-TEST_F(ServerTest, TheClientKeepsItsDeadline) {
+TEST_F(ServerTest, ClientHonoursDeadline) {
   start();
   Client client("127.0.0.1", port_, clock_);
   const auto response = client.request("GET", "/later", {}, "", base::Deadline::after(clock_, 30));

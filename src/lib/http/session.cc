@@ -16,7 +16,8 @@ namespace {
 constexpr base::DurationMs kLingerMs = 2'000;
 constexpr size_t kLingerBytesMax = 1 << 20;
 constexpr size_t kReadBytes = 8 * 1024;
-constexpr base::DurationMs kTimedOutEveryMs = 5'000;  // a line a route
+// Throttling window for timeout warnings, per route.
+constexpr base::DurationMs kTimedOutEveryMs = 5'000;
 
 Problem problem_of(int status, std::string code, std::string detail = "") {
   Problem problem;
@@ -37,7 +38,7 @@ std::string request_id_of(const Request& request) {
                         return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') ||
                                (c >= '0' && c <= '9') || c == '.' || c == '_' || c == '-';
                       });
-  // Thirteen digits in a row could be a card's, and this one goes into the log.
+  // The id is logged, so reject runs of 13 or more digits, which could be a card number.
   size_t digits = 0, digits_max = 0;
   for (const char c : given) {
     digits = c >= '0' && c <= '9' ? digits + 1 : 0;
@@ -56,17 +57,17 @@ void ServerCore::count(const std::string& pattern, int status, base::DurationMs 
   const std::string route = pattern.empty() ? "none" : pattern;
   telemetry::Counter*& answered = answers[{route, status}];
   if (answered == nullptr) {
-    answered = &metrics->counter("bookstore_http_requests_total", "Answers by route and status.",
+    answered = &metrics->counter("bookstore_http_requests_total", "HTTP responses by route and status code.",
                                  {{"route", route}, {"status", std::to_string(status)}});
   }
   answered->increment();
   telemetry::Histogram*& duration = durations[route];
   if (duration == nullptr) {
-    duration =
-        &metrics->histogram("bookstore_http_request_ms",
-                            "From the first byte of a request to its answer.", {{"route", route}});
+    duration = &metrics->histogram(
+        "bookstore_http_request_duration_seconds",
+        "Time from the first byte of a request to its response.", {{"route", route}});
   }
-  duration->observe(static_cast<double>(duration_ms));
+  duration->observe(static_cast<double>(duration_ms) / 1'000);
 }
 
 Session::Session(std::shared_ptr<ServerCore> core, Socket socket)
@@ -93,14 +94,14 @@ void Session::enter(Phase phase, base::DurationMs timeout_ms) {
 void Session::on_timeout() {
   ErrorCode ignored;
   switch (phase_) {
-    case Phase::kReading:  // the pending read ends and says 408
+    case Phase::kReading:  // Cancel the pending read. Its completion handler responds with 408.
       timed_out_ = true;
       socket_.cancel(ignored);
       return;
     case Phase::kHandling: {
-      Problem problem = problem_of(503, "timeout", "The answer took too long.");
+      Problem problem = problem_of(503, "timeout", "The server did not respond in time.");
       problem.retryable = true;
-      telemetry::Throttle("answer_timed_out", pattern_, kTimedOutEveryMs)
+      telemetry::Throttle("handler_timed_out", pattern_, kTimedOutEveryMs)
           .log(telemetry::Level::kWarning,
                {{"route", pattern_},
                 {"ms", std::to_string(core_->clock.steady_ms() - started_ms_)},
@@ -151,8 +152,8 @@ void Session::drain() {
 
 void Session::wait_for_request() {
   if (core_->draining) return close();
-  if (buffer_.size() > 0) return read_request();  // pipelined
-  // Who connects and says nothing has no claim to a kept connection's patience.
+  if (buffer_.size() > 0) return read_request();  // A pipelined request is already buffered.
+  // A new connection gets the shorter request timeout instead of the keep-alive timeout.
   enter(Phase::kIdle, is_first_ ? core_->config.request_ms : core_->config.idle_ms);
   socket_.async_read_some(buffer_.prepare(kReadBytes),
                           [self = shared_from_this()](const ErrorCode& error, size_t bytes) {
@@ -203,7 +204,7 @@ void Session::on_bytes(const ErrorCode& error, size_t bytes) {
     return refuse({408, "request_timeout", "The request did not arrive in time."});
   }
   if (error == asio::error::eof) {
-    return refuse({400, "malformed_request", "The request was cut off."});
+    return refuse({400, "malformed_request", "The request is incomplete."});
   }
   if (error) return close();
   buffer_.commit(bytes);
@@ -235,7 +236,7 @@ void Session::on_request(Request request) {
   dispatch(std::move(request));
 }
 
-// The bytes of the request are overwritten; what was pipelined behind it stays.
+// Replaces the read buffer, which zeroes the bytes of the parsed request. Keeps pipelined data.
 void Session::forget_consumed_bytes() {
   WipingBuffer rest(buffer_.max_size());
   if (buffer_.size() > 0) {
@@ -245,7 +246,8 @@ void Session::forget_consumed_bytes() {
   buffer_ = std::move(rest);
 }
 
-// Whoever sent this and we may not agree where the next request begins: the connection ends here.
+// Responds with an error and closes the connection, because the start of the next request is
+// ambiguous after a parse error.
 void Session::refuse(const RequestReader::Refusal& refusal) {
   Problem problem =
       problem_of(refusal.status, std::string(refusal.code), std::string(refusal.detail));
@@ -295,9 +297,9 @@ void Session::dispatch(Request request) {
   watch_peer();
   try {
     (*match.handler)(exchange);
-  } catch (const std::exception& error) {  // our bug; the client gets an answer, we get a line
-    telemetry::log(telemetry::Level::kError, "handler_threw",
-                   {{"route", pattern_}, {"what", error.what()}});
+  } catch (const std::exception& error) {  // A handler bug. Log it and respond with 500.
+    telemetry::log(telemetry::Level::kError, "handler_exception",
+                   {{"route", pattern_}, {"error", error.what()}});
     exchange->respond(problem_response(problem_of(500, "internal")));
   }
 }
@@ -310,7 +312,8 @@ Response Session::options_answer(const Request& request, const Router::Match& ma
   return response;
 }
 
-// While a handler works nothing is read, so a lost connection would go unnoticed.
+// Watches the socket for a disconnect. No read is pending while a handler runs, so it would
+// otherwise go unnoticed.
 void Session::watch_peer() {
   if (peer_watched_) return;
   peer_watched_ = true;
@@ -327,9 +330,10 @@ void Session::on_readable(const ErrorCode& error) {
   ErrorCode peek_error;
   socket_.non_blocking(true, peek_error);
   socket_.receive(asio::buffer(&byte, 1), Socket::message_peek, peek_error);
-  if (!peek_error || peek_error == asio::error::would_block) return;  // pipelined: waits
+  // Pipelined data is read later.
+  if (!peek_error || peek_error == asio::error::would_block) return;
   if (peek_error == asio::error::eof) {
-    keep_alive_ = false;  // half closed: no more requests, but it may still read the answer
+    keep_alive_ = false;  // The client half-closed the connection, but may still read the response.
     return;
   }
   close();
@@ -344,7 +348,7 @@ void Session::on_answer(uint64_t serial, Response response) {
 void Session::tell_answered(int status) {
   const base::DurationMs duration_ms = core_->clock.steady_ms() - started_ms_;
   core_->count(pattern_, status, duration_ms);
-  telemetry::log(telemetry::Level::kDebug, "answered",
+  telemetry::log(telemetry::Level::kDebug, "request_completed",
                  {{"route", pattern_},
                   {"status", std::to_string(status)},
                   {"ms", std::to_string(duration_ms)},
@@ -385,8 +389,8 @@ void Session::end_connection() {
   linger();
 }
 
-// Reads what the client still sends: closing over unread bytes would reset the connection and
-// could take our answer with it (RFC 9112, 9.6).
+// Reads and discards remaining input. Closing a socket with unread data resets the connection,
+// which can destroy the response before the client reads it (RFC 9112, 9.6).
 void Session::linger() {
   buffer_.clear();
   socket_.async_read_some(buffer_.prepare(kReadBytes),

@@ -18,7 +18,7 @@ namespace bookstore::http {
 
 class Session;
 
-// What the sessions of one server share. Touched by the HTTP thread only, but for post().
+// State shared by all sessions of one server. Only the HTTP thread may use it, except for post().
 struct ServerCore {
   ServerCore(Server::Config config_in, const Router& router_in, const base::Clock& clock_in,
              base::Random& random_in, telemetry::Registry* metrics_in)
@@ -28,9 +28,9 @@ struct ServerCore {
         random(random_in),
         metrics(metrics_in) {}
 
-  // Runs `task` on the HTTP thread; dropped when the server is gone.
+  // Runs `task` on the HTTP thread, or discards it if the server has stopped. Thread-safe.
   void post(std::function<void()> task);
-  // Of one answer; an empty pattern means that no route was found.
+  // Records the metrics of one response. `pattern` is empty if no route matched.
   void count(const std::string& pattern, int status, base::DurationMs duration_ms);
   void count_streams(size_t open);
 
@@ -38,39 +38,41 @@ struct ServerCore {
   const Router& router;
   const base::Clock& clock;
   base::Random& random;
-  telemetry::Registry* const metrics;  // may be null
+  telemetry::Registry* const metrics;  // May be null.
   asio::io_context io{1};
-  std::set<Session*> sessions;  // open ones
+  std::set<Session*> sessions;  // Open connections.
   bool draining = false;
-  size_t streams = 0;  // open ones
-  // Resolved once each: asking the registry takes locks. Bounded by routes and statuses.
+  size_t streams = 0;  // Open event streams.
+  // Cached metrics, because registry lookups take locks. Bounded by the routes and statuses in use.
   std::map<std::pair<std::string, int>, telemetry::Counter*> answers;
   std::map<std::string, telemetry::Histogram*> durations;
 
-  std::mutex mutex;  // guards stopped
+  std::mutex mutex;  // Guards `stopped`.
   bool stopped = false;
 };
 
-// One connection: reads a request, hands it to its handler, writes the answer, starts again.
-// Everything runs on the HTTP thread. Kept alive by its pending operations and its exchange.
+// The state machine of one server connection: reads a request, dispatches it to its handler, writes
+// the response and repeats. Runs only on the HTTP thread. Its pending operations and its exchange
+// keep it alive.
 class Session : public std::enable_shared_from_this<Session> {
  public:
   Session(std::shared_ptr<ServerCore> core, Socket socket);
 
   void start() { wait_for_request(); }
-  // Too many connections: says so and closes.
+  // Responds with 503 `overloaded` and closes. Called instead of start() at the connection limit.
   void shed();
-  // Between requests, so that nothing is lost when it is closed.
+  // Returns true between requests, when closing the connection loses nothing.
   bool idle() const { return phase_ == Phase::kIdle; }
   bool handling() const { return phase_ == Phase::kHandling; }
-  base::SteadyMs started_ms() const { return started_ms_; }  // of its last request
-  // Closes now if idle, else after the answer in flight; a stream ends after what is in its queue.
+  base::SteadyMs started_ms() const { return started_ms_; }  // Start of the latest request.
+  // Closes the connection now if it is idle, and otherwise after the current response. A stream
+  // ends after its queued events.
   void drain();
   void close();
 
-  // The answer of the exchange `serial`; ignored when that is no longer the current one.
+  // Writes the response of exchange number `serial`. Ignored if that exchange is no longer current.
   void on_answer(uint64_t serial, Response response);
-  // The same for an answer in pieces; session_stream.cc.
+  // The streaming counterparts of on_response(), defined in session_stream.cc.
   void begin_stream(uint64_t serial, Response head);
   void add_to_stream(uint64_t serial, std::string_view events);
   void finish_stream(uint64_t serial);
@@ -79,7 +81,8 @@ class Session : public std::enable_shared_from_this<Session> {
   enum class Phase { kIdle, kReading, kHandling, kWriting, kStreaming, kLingering, kClosed };
   class PendingExchange;
 
-  // Every phase but kClosed has a timer; what it does at its end is on_timeout().
+  // Switches to `phase` and restarts the timer, which calls on_timeout() when it expires. Every
+  // phase except kClosed has a timeout.
   void enter(Phase phase, base::DurationMs timeout_ms);
   void on_timeout();
   void wait_for_request();
@@ -111,23 +114,24 @@ class Session : public std::enable_shared_from_this<Session> {
   Timer timer_;
   std::string remote_address_;
   WipingBuffer buffer_;
-  std::optional<RequestReader> reader_;  // kReading
-  bool invited_ = false;                 // "100 Continue" was sent for this request
-  std::string out_;                      // what is being written
-  std::string queued_;                   // kStreaming: what is written next
+  std::optional<RequestReader> reader_;  // Set during kReading.
+  bool invited_ = false;  // "100 Continue" was sent for this request.
+  std::string out_;  // The bytes being written.
+  std::string queued_;  // Stream data waiting to be written.
   bool stream_writes_ = false;
-  bool stream_finishes_ = false;  // after what is queued
+  bool stream_finishes_ = false;  // End the stream once queued_ is written.
 
   Phase phase_ = Phase::kIdle;
-  uint64_t timer_serial_ = 0;     // a timer of an earlier phase finds another number
-  uint64_t exchange_serial_ = 0;  // likewise for answers
+  uint64_t timer_serial_ = 0;  // Identifies the current timer, so that stale timeouts are ignored.
+  // Identifies the current exchange, so that late responses are ignored.
+  uint64_t exchange_serial_ = 0;
   bool timed_out_ = false;
   bool keep_alive_ = true;
   bool is_head_ = false;
   bool peer_watched_ = false;
   size_t lingered_bytes_ = 0;
-  bool is_first_ = true;  // no request has been read from this connection
-  // Of the request being handled: for metrics, log and the answer's headers.
+  bool is_first_ = true;  // No request has been received on this connection yet.
+  // Properties of the current request, for metrics, logs and response headers.
   std::string pattern_;
   std::string origin_;
   std::string traceparent_;
@@ -136,14 +140,14 @@ class Session : public std::enable_shared_from_this<Session> {
   std::weak_ptr<PendingExchange> exchange_;
 };
 
-// The client's X-Request-Id if it is one (1–128 letters, digits and "._-", no run of
-// 13 digits), else the trace's id.
+// Returns the client's X-Request-Id if it has 1 to 128 characters of [A-Za-z0-9._-] and no run of
+// 13 digits. Otherwise returns the trace id.
 std::string request_id_of(const Request& request);
 
-// Status line, headers and body as bytes. `head_only` leaves the body out but not its length.
+// Serialises a response. `head_only` omits the body but keeps its Content-Length.
 std::string render_response(const Response& response, bool head_only, bool keep_alive,
                             base::WallMs now_ms);
-// Status line and headers of a body that ends with the connection.
+// Serialises the status line and headers of a response whose body ends when the connection closes.
 std::string render_stream_head(const Response& head, base::WallMs now_ms);
 
 }  // namespace bookstore::http

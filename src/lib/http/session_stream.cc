@@ -1,5 +1,5 @@
-// An answer in pieces: Server-Sent Events. It has no length and ends with its connection, so that
-// every client and proxy understands it.
+// Streaming responses for Server-Sent Events. The body has no Content-Length and ends when the
+// connection closes, a framing that every client and proxy supports.
 #include <array>
 #include <boost/asio/write.hpp>
 
@@ -9,8 +9,8 @@
 namespace bookstore::http {
 namespace {
 
-constexpr std::string_view kHeartbeat = ":\n\n";  // a comment: clients skip it
-// What a client says on while it should only listen; then it is no client of ours.
+constexpr std::string_view kHeartbeat = ":\n\n";  // An SSE comment, which clients ignore.
+// A stream is closed if its client sends more than this after the request.
 constexpr size_t kUnheardBytesMax = 64 * 1024;
 
 Problem too_many_streams() {
@@ -28,7 +28,7 @@ Problem too_many_streams() {
 void ServerCore::count_streams(size_t open) {
   streams = open;
   if (metrics == nullptr) return;
-  metrics->gauge("bookstore_http_streams", "Open streams of events.", {})
+  metrics->gauge("bookstore_http_streams", "Open Server-Sent Events streams.", {})
       .set(static_cast<double>(streams));
 }
 
@@ -64,7 +64,8 @@ void Session::finish_stream(uint64_t serial) {
   write_stream();
 }
 
-// Writes what is queued, one write at a time; with nothing to write the stream ends or waits.
+// Writes the queued data unless a write is in progress. If nothing is queued, ends a finished
+// stream or starts the heartbeat timer.
 void Session::write_stream() {
   if (stream_writes_) return;
   if (queued_.empty()) {
@@ -73,7 +74,7 @@ void Session::write_stream() {
     return end_connection();
   }
   stream_writes_ = true;
-  out_ = std::exchange(queued_, std::string());  // an open stream keeps no memory for later
+  out_ = std::exchange(queued_, std::string());  // An idle stream retains no buffer.
   enter(Phase::kStreaming, core_->config.write_ms);
   asio::async_write(socket_, asio::buffer(out_),
                     [self = shared_from_this()](const ErrorCode& error, size_t) {
@@ -90,7 +91,7 @@ void Session::on_stream_timeout() {
   write_stream();
 }
 
-// Who follows a stream has nothing to say: the end of its words is the end of its interest.
+// Discards input from a stream's client. End of input is treated as a disconnect.
 void Session::on_stream_readable() {
   std::array<char, 512> unheard;
   ErrorCode error;

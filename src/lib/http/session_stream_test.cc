@@ -19,7 +19,7 @@ constexpr char kAsk[] = "GET /later HTTP/1.1\r\nHost: x\r\n\r\n";
 
 class StreamTest : public ServerTest {
  protected:
-  // A stream whose client has the head.
+  // Opens a stream and waits until `client` has received its headers.
   std::shared_ptr<Exchange> open(RawConnection& client) {
     client.send(kAsk);
     auto exchange = shelf_.take();
@@ -28,7 +28,7 @@ class StreamTest : public ServerTest {
     EXPECT_THAT(client.read("retry: 1\n\n"), StartsWith("HTTP/1.1 200 OK\r\n"));
     return exchange;
   }
-  // Waits until the server has closed the exchange's connection.
+  // Waits until the exchange is closed. Returns false on timeout.
   static bool lost(Exchange& exchange) {
     const auto gone = std::make_shared<std::promise<void>>();
     exchange.on_close([gone] { gone->set_value(); });
@@ -37,7 +37,7 @@ class StreamTest : public ServerTest {
   }
 };
 
-TEST_F(StreamTest, EachEventArrivesWhenItIsSentAndTheEndIsTheConnections) {
+TEST_F(StreamTest, EventsArriveImmediatelyAndFinishClosesConnection) {
   start();
   RawConnection client(port_);
   client.send(kAsk);
@@ -57,7 +57,7 @@ TEST_F(StreamTest, EachEventArrivesWhenItIsSentAndTheEndIsTheConnections) {
   EXPECT_EQ(client.read(), "data: 3\n\n");
 }
 
-TEST_F(StreamTest, ADroppedExchangeEndsItsStream) {
+TEST_F(StreamTest, DroppedExchangeEndsStream) {
   start();
   RawConnection client(port_);
   auto exchange = open(client);
@@ -67,7 +67,7 @@ TEST_F(StreamTest, ADroppedExchangeEndsItsStream) {
   EXPECT_EQ(client.read(), "data: last\n\n");
 }
 
-TEST_F(StreamTest, HeadHasNoEvents) {
+TEST_F(StreamTest, HeadRequestReceivesNoEvents) {
   start();
   RawConnection client(port_);
   client.send("HEAD /later HTTP/1.1\r\nHost: x\r\n\r\n");
@@ -78,7 +78,7 @@ TEST_F(StreamTest, HeadHasNoEvents) {
   EXPECT_THAT(client.read(), EndsWith("\r\n\r\n"));
 }
 
-TEST_F(StreamTest, ASilentStreamIsKeptAliveBeyondEveryOtherTime) {
+TEST_F(StreamTest, HeartbeatsKeepIdleStreamOpenPastTimeouts) {
   config_.heartbeat_ms = 5;
   config_.handler_ms = config_.idle_ms = config_.request_ms = 20;
   start();
@@ -94,7 +94,7 @@ TEST_F(StreamTest, ASilentStreamIsKeptAliveBeyondEveryOtherTime) {
   EXPECT_FALSE(exchange->closed());
 }
 
-TEST_F(StreamTest, AClientThatLeavesIsNoticedWithoutAWrite) {
+TEST_F(StreamTest, DisconnectIsDetectedWithoutWrite) {
   start();
   for (const bool politely : {true, false}) {
     auto client = std::make_unique<RawConnection>(port_);
@@ -107,7 +107,7 @@ TEST_F(StreamTest, AClientThatLeavesIsNoticedWithoutAWrite) {
   EXPECT_THAT(metrics_.render(), HasSubstr("bookstore_http_streams 0"));
 }
 
-TEST_F(StreamTest, WhoLeavesBeforeTheAnswerIsNobodysFault) {
+TEST_F(StreamTest, DisconnectBeforeResponseIsNotLoggedAsError) {
   const telemetry::CapturedLog log;
   start();
   auto client = std::make_unique<RawConnection>(port_);
@@ -120,7 +120,7 @@ TEST_F(StreamTest, WhoLeavesBeforeTheAnswerIsNobodysFault) {
   EXPECT_THAT(log.of("exchange_dropped"), testing::IsEmpty());
 }
 
-TEST_F(StreamTest, WhatAClientSaysMeanwhileIsNotHeard) {
+TEST_F(StreamTest, ClientInputIsDiscardedUpToLimit) {
   start();
   RawConnection client(port_);
   const auto exchange = open(client);
@@ -132,18 +132,18 @@ TEST_F(StreamTest, WhatAClientSaysMeanwhileIsNotHeard) {
   EXPECT_TRUE(lost(*exchange));
 }
 
-TEST_F(StreamTest, WhoDoesNotReadIsCutOffAtTheLimitOfItsQueue) {
+TEST_F(StreamTest, StalledReaderIsDisconnectedAtQueueLimit) {
   config_.stream_bytes_max = 100'000;
   start();
   RawConnection client(port_);
   const auto exchange = open(client);
   ASSERT_NE(exchange, nullptr);
-  // More than the kernel takes for both sides.
+  // Send more than the kernel's socket buffers can hold.
   for (int i = 0; i < 2'000 && !exchange->closed(); ++i) exchange->send(std::string(50'000, 'x'));
   EXPECT_TRUE(lost(*exchange));
 }
 
-TEST_F(StreamTest, StreamsLeaveRoomForOrdinaryRequests) {
+TEST_F(StreamTest, StreamLimitLeavesRoomForOrdinaryRequests) {
   config_.connections_max = 4;
   config_.streams_max = 2;
   start();
@@ -160,10 +160,10 @@ TEST_F(StreamTest, StreamsLeaveRoomForOrdinaryRequests) {
 
   one->finish();
   first.read();
-  EXPECT_NE(open(third), nullptr) << "the connection goes on, and there is room again";
+  EXPECT_NE(open(third), nullptr) << "a retry on the same connection must succeed once a slot is free";
 }
 
-TEST_F(StreamTest, AStopSendsWhatIsQueuedAndEndsTheStream) {
+TEST_F(StreamTest, ShutdownFlushesQueueAndEndsStream) {
   start();
   RawConnection client(port_);
   const auto exchange = open(client);

@@ -8,7 +8,7 @@ namespace bookstore::http {
 namespace {
 
 constexpr std::string_view kLoopback = "127.0.0.0/8,::1";
-// More hops than any real chain has; what stands left of them is not looked at.
+// Longer than any real proxy chain. Hops further to the left are ignored.
 constexpr size_t kHopsMax = 32;
 
 std::string_view trimmed(std::string_view text) {
@@ -17,7 +17,7 @@ std::string_view trimmed(std::string_view text) {
   return text.substr(first, text.find_last_not_of(" \t") - first + 1);
 }
 
-// The address of one hop, without its port.
+// Returns the host of one hop without its port, or an empty string if the hop is malformed.
 std::string hop_host(std::string_view hop) {
   hop = trimmed(hop);
   if (base::IpAddress::parse(hop)) return std::string(hop);
@@ -26,7 +26,7 @@ std::string hop_host(std::string_view hop) {
   return address ? address->host : std::string();
 }
 
-// Of all such fields, as if they were one list; the last comes first.
+// Returns the hops of all X-Forwarded-For headers, from right to left.
 std::vector<std::string> hops_from_the_right(const Headers& headers) {
   std::string list;
   for (const auto& [name, value] : headers) {

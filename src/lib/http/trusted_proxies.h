@@ -10,18 +10,19 @@
 
 namespace bookstore::http {
 
-// Whose word about a request's origin is believed. A value; by default this machine's own.
+// The set of reverse proxies whose X-Forwarded-For header is trusted. The default is the loopback
+// addresses. Immutable and thread-safe.
 class TrustedProxies {
  public:
   TrustedProxies();
-  // "127.0.0.0/8,::1,10.1.0.0/16": networks or addresses, separated by commas; "" trusts nobody.
-  // Empty when one of them is neither.
+  // Parses a comma-separated list of networks or addresses, such as "127.0.0.0/8,::1,10.1.0.0/16".
+  // An empty list trusts no proxy. Returns nullopt if an element is malformed.
   static std::optional<TrustedProxies> parse(std::string_view list);
 
-  // Where the request comes from: the peer, or, where the peer is a trusted proxy, the right-most
-  // hop of X-Forwarded-For that is none. A hop that is no address is believed as little as all that
-  // stands left of it: whoever wrote it could have written anything there. A hop may carry a port
-  // ("192.0.2.1:80", "[2001:db8::1]:80").
+  // Returns the client's IP address. This is the peer address unless the peer is a trusted proxy,
+  // in which case it is the rightmost untrusted hop in X-Forwarded-For, or the leftmost hop if all
+  // are trusted. A malformed hop and everything to its left are ignored, because they may be
+  // forged. A hop may have a port ("192.0.2.1:80", "[2001:db8::1]:80").
   std::string client_of(const Request& request) const;
 
  private:

@@ -2,7 +2,7 @@
 
 #include <boost/json/fwd.hpp>
 
-// For headers that only name a JSON value; json/json.h has the whole of it.
+// Forward declarations of the JSON types, for headers that do not need json/json.h.
 namespace bookstore::json {
 
 using Value = boost::json::value;

@@ -1,4 +1,4 @@
-// The one translation unit that compiles Boost.JSON.
+// This is the only translation unit that compiles the Boost.JSON implementation.
 #include "json/json.h"
 
 #include <boost/json/src.hpp>
@@ -7,7 +7,7 @@
 namespace bookstore::json {
 
 void wipe(std::string& text) {
-  // The capacity, not the size: a longer text may have been here before.
+  // Zero the whole capacity, because the buffer may have held a longer string earlier.
   text.resize(text.capacity());
   explicit_bzero(text.data(), text.size());
   text.clear();

@@ -11,29 +11,33 @@
 
 namespace bookstore::json {
 
+// Limits and options for parse().
 struct Limits {
   size_t bytes_max = 64 * 1024;
-  size_t depth_max = 16;  // 0: only a bare scalar
-  // Integers beyond 2^53 become the nearest double instead of being refused: for files of others
-  // that write "no limit" as 1e30.
+  size_t depth_max = 16;  // Maximum nesting depth. Zero allows only a scalar.
+  // If true, numbers beyond 2^53 are rounded to the nearest double instead of rejected. Needed for
+  // third-party files that write "no limit" as 1e30.
   bool rounds_integers = false;
-  bool names_line = false;  // of an error, instead of its byte: for files that people edit
+  // If true, errors give a line number instead of a byte offset. Intended for hand-edited files.
+  bool names_line = false;
 };
 
-// Strict: one document and nothing after it, valid UTF-8, no duplicate key, no number that a
-// double cannot hold exactly as an integer (beyond 2^53) and none that overflows. InvalidArgument
-// names the rule and the offset, never the text: it may hold a card number. For the same reason
-// every byte of memory that the document used is overwritten when it is freed.
+// Parses exactly one JSON document. Rejects trailing data, invalid UTF-8, duplicate keys, and
+// numbers whose magnitude exceeds 2^53 (the range in which a double holds every integer).
+// Returns INVALID_ARGUMENT with the violated rule and its position. The input may contain a card
+// number, so errors never quote it and the document's memory is zeroed when it is freed.
+// Thread-safe.
 absl::StatusOr<Value> parse(std::string_view text, const Limits& limits = {});
 
-// Compact. Members in the order in which they were inserted.
+// Serialises `value` without whitespace, with object members in insertion order. CHECK-fails on NaN
+// and infinity.
 std::string write(const Value& value);
-// Compact, members sorted by the bytes of their keys at every level: equal documents give equal
-// bytes, so this is what fingerprints are taken of. `size_hint` (bytes) keeps a secret from being
-// left behind where a growing string was.
+// Like write(), but sorts object members by key bytes at every level, so equal documents produce
+// equal output. Used for request fingerprints. `size_hint` bytes are reserved up front, which
+// prevents a reallocation from leaving sensitive data in freed memory.
 std::string write_canonical(const Value& value, size_t size_hint = 0);
 
-// Overwrites the text so that the compiler cannot leave it out, then empties it.
+// Zeroes the buffer of `text` in a way that the compiler cannot optimise away, then clears it.
 void wipe(std::string& text);
 
 }  // namespace bookstore::json

@@ -21,10 +21,10 @@ namespace bj = boost::json;
 
 constexpr int64_t kExactIntegerMax = int64_t{1} << 53;
 
-// The heap, overwritten before it is given back.
+// A heap memory resource that zeroes memory before freeing it.
 class WipingResource final : public bj::memory_resource {
-  // Nothing in a document is aligned more than new aligns. The library names one alignment when it
-  // takes the memory of a key and another when it gives it back, so neither is passed on.
+  // Ignores the alignment, because Boost.JSON passes different values when it allocates and frees a
+  // key. No part of a document needs more than the default alignment of operator new.
   void* do_allocate(std::size_t bytes, std::size_t alignment) override {
     BOOKSTORE_CHECK(alignment <= __STDCPP_DEFAULT_NEW_ALIGNMENT__, alignment);
     return ::operator new(bytes);
@@ -38,14 +38,15 @@ class WipingResource final : public bj::memory_resource {
   }
 };
 
-// Never destroyed: values may outlive main().
+// The resource is never destroyed, because values may outlive main().
 WipingResource& wiping_resource() {
   static WipingResource& resource = *new WipingResource;
   return resource;
 }
 
-// Builds the value on a stack, as the library's own parser does, and adds our rules.
-// `what` says which rule was broken; the library's error code then only stops the parser.
+// A SAX handler that builds the value on a stack, like Boost.JSON's own parser, and enforces the
+// additional rules of parse(). After a violation, error_message() names the rule; the Boost error
+// code only stops the parser.
 class StrictHandler {
  public:
   static constexpr std::size_t max_object_size = bj::object::max_size();
@@ -111,18 +112,18 @@ class StrictHandler {
   }
   bool on_uint64(uint64_t number, bj::string_view, bj::error_code& error) {
     wipe(number_);
-    return on_wide(static_cast<double>(number), error);  // comes only above the largest int64
+    return on_wide(static_cast<double>(number), error);  // Called only for values above INT64_MAX.
   }
   bool on_double(double number, bj::string_view part, bj::error_code& error) {
     if (!std::isfinite(number)) return refuse(kNumberTooLarge, error);
-    // The library's own conversion may be off in the last bits, so that what is written of a number
-    // would be another number when it is read. Below the smallest double its zero stays.
+    // Parse the number again with std::from_chars. Boost.JSON's conversion can be wrong in the last
+    // bits, which would break round trips. On underflow, its result of zero is kept.
     number_.append(part.data(), part.size());
     std::from_chars(number_.data(), number_.data() + number_.size(), number);
     wipe(number_);
     if (std::abs(number) > static_cast<double>(kExactIntegerMax)) return on_wide(number, error);
     if (number == 0) {
-      stack_.push_int64(0);  // one zero: neither a negative one nor two spellings of it
+      stack_.push_int64(0);  // Normalise 0.0 and -0.0 to the integer 0.
     } else {
       stack_.push_double(number);
     }
@@ -155,9 +156,9 @@ class StrictHandler {
 
   bj::value_stack stack_;
   const bool rounds_integers_;
-  std::vector<std::set<std::string>> keys_;  // one set per open object
-  std::string key_;                          // the parts of the key that is being read
-  std::string number_;                       // the parts of the number that is being read
+  std::vector<std::set<std::string>> keys_;  // Keys seen in each open object.
+  std::string key_;  // The key being read.
+  std::string number_;  // The number being read.
   std::string_view what_;
 };
 

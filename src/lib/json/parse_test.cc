@@ -16,30 +16,30 @@ std::string nested(int depth) {
   return std::string(depth, '[') + std::string(depth, ']');
 }
 
-TEST(JsonParse, ReadsEveryKindOfValue) {
+TEST(JsonParse, ParsesEveryValueType) {
   const auto parsed = parse(R"({"a":[1,-2,0.5,true,null,"é\u00e9\n"],"b":{}})");
   ASSERT_TRUE(parsed.ok()) << base::describe(parsed.status());
   EXPECT_EQ(write(*parsed), "{\"a\":[1,-2,0.5,true,null,\"éé\\n\"],\"b\":{}}");
 }
 
-TEST(JsonParse, RefusesDuplicateKeysAtAnyDepthAndInAnySpelling) {
+TEST(JsonParse, RejectsNestedAndEscapedDuplicateKeys) {
   EXPECT_EQ(refusal(R"({"a":1,"a":1})"), "duplicate key at byte 9");
   EXPECT_EQ(refusal(R"([{"x":{"a":1,"b":2,"a":3}}])").substr(0, 13), "duplicate key");
   EXPECT_EQ(refusal(R"({"a":1,"\u0061":2})").substr(0, 13), "duplicate key");
 }
 
-TEST(JsonParse, AllowsTheSameKeyInDifferentObjects) {
+TEST(JsonParse, AllowsSameKeyInDifferentObjects) {
   EXPECT_TRUE(parse(R"([{"a":1},{"a":{"a":2}}])").ok());
 }
 
-TEST(JsonParse, DepthIsLimitedExactly) {
+TEST(JsonParse, DepthLimitIsExact) {
   EXPECT_TRUE(parse(nested(16)).ok());
   EXPECT_FALSE(parse(nested(17)).ok());
   EXPECT_TRUE(parse("7", {.depth_max = 0}).ok());
   EXPECT_FALSE(parse("[]", {.depth_max = 0}).ok());
 }
 
-TEST(JsonParse, NumbersThatADoubleCannotHoldExactlyAreRefused) {
+TEST(JsonParse, RejectsNumbersBeyondExactIntegerRange) {
   EXPECT_TRUE(parse("9007199254740992").ok());
   EXPECT_TRUE(parse("-9007199254740992").ok());
   for (const char* text : {"9007199254740993", "-9007199254740993", "18446744073709551615",
@@ -48,7 +48,7 @@ TEST(JsonParse, NumbersThatADoubleCannotHoldExactlyAreRefused) {
   }
 }
 
-TEST(JsonParse, FilesOfOthersMayHaveTheirIntegersRounded) {
+TEST(JsonParse, RoundsLargeIntegersWhenEnabled) {
   const auto rounded = [](std::string_view text) {
     const auto value = parse(text, {.rounds_integers = true});
     return value.ok() ? value->to_number<double>() : 0.0;
@@ -60,8 +60,8 @@ TEST(JsonParse, FilesOfOthersMayHaveTheirIntegersRounded) {
   EXPECT_FALSE(parse("1e400", {.rounds_integers = true}).ok());
 }
 
-// Found by fuzzing: a body and its canonical form must be the same document, whatever their digits.
-TEST(JsonParse, ANumberIsTheSameWhenItIsWrittenAndReadAgain) {
+// Regression test from fuzzing: a body and its canonical form must parse to the same document.
+TEST(JsonParse, NumbersRoundTrip) {
   for (const char* text : {"0.000000000000000000002433079804283419", "5e-324",
                            "2.2250738585072011e-308", "0.1", "123456.7890123456789", "1e-400"}) {
     const std::string once = write(*parse(text));
@@ -72,7 +72,7 @@ TEST(JsonParse, ANumberIsTheSameWhenItIsWrittenAndReadAgain) {
   }
 }
 
-TEST(JsonParse, RefusesWhatIsNotJson) {
+TEST(JsonParse, RejectsMalformedInput) {
   for (const char* text :
        {"", " ", "{", "[1,]", "{\"a\":}", "NaN", "Infinity", "01", "1.", "'a'", "{a:1}", "[1] x",
         "[1][2]", "\"\xff\"", "\"\\ud800\"", "\"a\nb\"", "// c\n1", "tru"}) {
@@ -80,18 +80,18 @@ TEST(JsonParse, RefusesWhatIsNotJson) {
   }
 }
 
-TEST(JsonParse, RefusesTextBeyondTheLimit) {
+TEST(JsonParse, RejectsInputAboveSizeLimit) {
   EXPECT_EQ(refusal("[1,2,3]", {.bytes_max = 6}), "longer than 6 bytes");
   EXPECT_TRUE(parse("[1,2,3]", {.bytes_max = 7}).ok());
 }
 
-TEST(JsonParse, AnErrorNeverRepeatsTheText) {
+TEST(JsonParse, ErrorDoesNotQuoteInput) {
   const std::string message =
       refusal(R"({"number":"4111111111111111","number":"4111111111111111"})");
   EXPECT_EQ(message.find("4111"), std::string::npos);
 }
 
-TEST(JsonParse, AParsedValueOutlivesItsText) {
+TEST(JsonParse, ParsedValueOutlivesInput) {
   std::string text = R"({"number":"4111111111111111"})";
   const auto parsed = parse(text);
   ASSERT_TRUE(parsed.ok());

@@ -7,35 +7,39 @@
 
 namespace bookstore::json {
 
-// One wrong part of a request. Never carries the value.
+// One invalid part of a request. It never contains the submitted value, which may be sensitive.
 struct ProblemError {
-  std::string pointer;  // RFC 6901 into the body; "header:Idempotency-Key", "query:limit" elsewhere
-  std::string code;     // stable, snake_case
-  std::string detail;   // one sentence for a person; may be empty
+  // JSON Pointer (RFC 6901) into the body, or a name like "header:Idempotency-Key" or
+  // "query:limit".
+  std::string pointer;
+  std::string code;  // Stable snake_case identifier.
+  std::string detail;  // Human-readable message. May be empty.
   friend bool operator==(const ProblemError&, const ProblemError&) = default;
 };
 
-// The body of an error, RFC 9457. `code` is the stable name that programs compare; `type` is made
-// of it. Empty optional fields are left out.
+// The body of an HTTP error response (RFC 9457). `code` is the stable identifier that clients
+// compare, and the `type` member is derived from it. Empty optional fields are omitted.
 struct Problem {
   int status = 500;
   std::string code;
-  std::string title;     // one per code
-  std::string detail;    // of this occurrence
-  std::string instance;  // the resource the problem is about: "/v1/orders/ord_…"
+  std::string title;  // The same for every occurrence of `code`.
+  std::string detail;  // Specific to this occurrence.
+  std::string instance;  // The affected resource, such as "/v1/orders/ord_…".
   std::string order_id;
   std::string trace_id;
   std::vector<ProblemError> errors;
   bool retryable = false;
-  int64_t retry_after_ms = 0;  // 0: none is named
+  int64_t retry_after_ms = 0;  // Suggested retry delay, or 0 for none.
 };
 
-// "/problems/order-declined" of "order_declined": a reference, so it names the server it came from.
+// Returns the `type` URI for a code: "order_declined" becomes "/problems/order-declined". The URI
+// is relative, so it resolves against the server that sent it.
 std::string problem_type(std::string_view code);
 
+// Serialises `problem` as JSON.
 std::string render_problem(const Problem& problem);
 
-// The header's whole seconds, rounded up: a client that comes back then is not early.
+// Returns the value of a Retry-After header. Rounds up, so that the client does not retry early.
 std::string retry_after_seconds(int64_t retry_after_ms);
 
 }  // namespace bookstore::json

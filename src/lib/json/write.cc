@@ -51,8 +51,8 @@ class Writer {
     out_.append(text, end);
   }
   void real(double real) {
-    BOOKSTORE_CHECK(std::isfinite(real), "JSON has no NaN and no infinity");
-    number(real);  // the shortest text that reads back as the same double
+    BOOKSTORE_CHECK(std::isfinite(real), "NaN and infinity cannot be written as JSON");
+    number(real);  // std::to_chars writes the shortest form that round-trips.
   }
 
   void string(std::string_view text) {

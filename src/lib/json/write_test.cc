@@ -39,7 +39,7 @@ Value some_value(int depth) {
   return object;
 }
 
-TEST(JsonWrite, WhatIsWrittenReadsBackEqual) {
+TEST(JsonWrite, RandomValuesRoundTrip) {
   EXPECT_TRUE(rc::check([] {
     const Value value = some_value(4);
     const auto again = parse(write(value));
@@ -49,7 +49,7 @@ TEST(JsonWrite, WhatIsWrittenReadsBackEqual) {
   }));
 }
 
-TEST(JsonWrite, CanonicalFormDoesNotDependOnTheOrderOfMembers) {
+TEST(JsonWrite, CanonicalFormIgnoresMemberOrder) {
   const auto one = parse(R"({"b":{"y":1,"x":[{"q":1,"p":2}]},"a":2.0})");
   const auto two = parse(R"( { "a":2, "b":{"x":[{"p":2,"q":1}], "y":1} } )");
   ASSERT_TRUE(one.ok() && two.ok());
@@ -58,13 +58,13 @@ TEST(JsonWrite, CanonicalFormDoesNotDependOnTheOrderOfMembers) {
   EXPECT_NE(write(*one), write(*two));
 }
 
-TEST(JsonWrite, DoublesAreShortAndNotInScientificFormWhereAPersonWouldNotWriteIt) {
+TEST(JsonWrite, DoublesUseShortestForm) {
   EXPECT_EQ(write(Value(0.07)), "0.07");
   EXPECT_EQ(write(Value(0.5)), "0.5");
   EXPECT_EQ(write(Value(12.0)), "12");
 }
 
-TEST(JsonWrite, ControlCharactersAndQuotesAreEscaped) {
+TEST(JsonWrite, EscapesControlCharactersAndQuotes) {
   EXPECT_EQ(write(Value(std::string("a\"\\\x01\n\x1f"))), "\"a\\\"\\\\\\u0001\\n\\u001f\"");
 }
 

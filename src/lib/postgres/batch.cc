@@ -6,7 +6,7 @@
 namespace bookstore::postgres {
 
 size_t Batch::add(const Statement& statement, std::vector<Param> params) {
-  BOOKSTORE_CHECK(items_.size() < kBatchMax, "a batch is limited; chunk the work");
+  BOOKSTORE_CHECK(items_.size() < kBatchMax, "a batch exceeds kBatchMax statements; split it");
   items_.push_back({statement.sql, std::move(params)});
   return items_.size() - 1;
 }

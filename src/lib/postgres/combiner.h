@@ -20,24 +20,26 @@
 
 namespace bookstore::postgres {
 
+// Parameters of Combiner.
 struct CombinerConfig {
-  base::DurationMs gather_ms = 15;  // from one run to the next, above busy_per_second
+  // Interval between batches while the arrival rate exceeds busy_per_second.
+  base::DurationMs gather_ms = 15;
   double busy_per_second = 150;
   size_t together_max = 32;
-  // Who has less time runs alone: the others would have no more than it.
+  // A request with less time left runs alone, because a batch uses its earliest deadline.
   base::DurationMs hurry_ms = 100;
 };
 
-// Makes one call of what several threads ask at the same moment: a statement with ten rows costs
-// the database little more than one with a single row. Who comes first runs at once, and those who
-// come meanwhile go together as the next (flat combining: Hendler, Incze, Shavit and Tzafrir, SPAA
-// 2010). Only at a busy time do they wait for company. The callers' own threads do the work. Any
-// thread.
+// Merges concurrent requests from several threads into one database call, because a statement for
+// ten rows costs little more than a statement for one. The first request runs at once, and those
+// that arrive meanwhile form the next batch (flat combining: Hendler, Incze, Shavit and Tzafrir,
+// SPAA 2010). Batches are delayed to collect more requests only under high load. Batches run on the
+// callers' threads. Thread-safe.
 template <class Request, class Reply>
 class Combiner {
  public:
   using Requests = std::span<const Request* const>;
-  // Does all or nothing, in one transaction, and answers each request in its place.
+  // Executes a batch atomically, in one transaction. Returns one reply per request, in order.
   using Run = std::function<absl::StatusOr<std::vector<Reply>>(Requests, base::Deadline)>;
 
   Combiner(const base::Clock& clock, Run run, CombinerConfig config = {})
@@ -45,8 +47,9 @@ class Combiner {
   Combiner(const Combiner&) = delete;
   Combiner& operator=(const Combiner&) = delete;
 
-  // DEADLINE_EXCEEDED without a SQLSTATE also means that its turn never came. Where one request
-  // makes the database refuse them all, each caller hears what the database says of its own.
+  // Blocks until the request has run and returns its reply. Returns DEADLINE_EXCEEDED without a
+  // SQLSTATE also if the deadline expires in the queue. If the database rejects a batch and rolls
+  // it back, each request is rerun alone, so that only the offending one fails.
   absl::StatusOr<Reply> call(const Request& request, base::Deadline deadline) {
     if (in_a_hurry(deadline)) return run_alone(request, deadline);
     Caller me{&request, deadline};
@@ -54,7 +57,7 @@ class Combiner {
     waiting_.push_back(&me);
     note_arrival();
     if (running_ && !wait(me, lock)) {
-      return absl::DeadlineExceededError("database: others were served for too long");
+      return absl::DeadlineExceededError("database: timed out waiting for an earlier batch");
     }
     if (me.turn == Turn::kWaits || me.turn == Turn::kLeads) lead(me, lock);
     lock.unlock();
@@ -62,29 +65,30 @@ class Combiner {
     return *std::move(me.reply);
   }
 
-  // Callers whose turn has not come.
+  // Returns the number of queued callers.
   size_t waiting() const {
     const std::lock_guard lock(mutex_);
     return waiting_.size();
   }
 
  private:
-  // kTaken: somebody runs it, who has a deadline. kLeads: runs the next ones, itself among them.
+  // kInBatch: another thread is running the request, under a deadline. kLeader: this caller runs
+  // the next batch, including its own request. kRunAlone: it must run its request by itself.
   enum class Turn { kWaits, kTaken, kLeads, kDone, kAlone };
   struct Caller {
     const Request* request;
     base::Deadline deadline;
     Turn turn = Turn::kWaits;
     std::condition_variable called;
-    std::optional<absl::StatusOr<Reply>> reply;  // set from kDone on
+    std::optional<absl::StatusOr<Reply>> reply;  // Set in state kDone.
 
     void call(Turn next) {
       turn = next;
-      called.notify_one();  // under the lock: the caller's stack ends with its call
+      called.notify_one();  // Must hold the lock: the Caller is on a stack frame that may then end.
     }
   };
 
-  // False: the deadline passed before anybody began with it.
+  // Returns false if the deadline expired while the request was still queued.
   bool wait(Caller& me, std::unique_lock<std::mutex>& lock) {
     const std::chrono::milliseconds patience(me.deadline.remaining_ms(clock_));
     me.called.wait_for(lock, patience, [&] { return me.turn != Turn::kWaits; });
@@ -99,7 +103,7 @@ class Combiner {
   void note_arrival() {
     const base::SteadyMs now_ms = clock_.steady_ms();
     const double gap_ms = static_cast<double>(std::min<base::DurationMs>(now_ms - came_ms_, 1'000));
-    mean_gap_ms_ += (gap_ms - mean_gap_ms_) / 32;  // of about the last 32
+    mean_gap_ms_ += (gap_ms - mean_gap_ms_) / 32;  // Moving average over about 32 arrivals.
     came_ms_ = now_ms;
     if (gathering_ != nullptr && enough()) gathering_->called.notify_one();
   }
@@ -118,7 +122,7 @@ class Combiner {
     return deadline.remaining_ms(clock_) < config_.hurry_ms;
   }
 
-  // Whose time has run low while they waited.
+  // Makes the callers whose deadline came close while they were queued run alone.
   void send_off_the_hurried() {
     for (Caller* caller : waiting_) {
       if (in_a_hurry(caller->deadline)) caller->call(Turn::kAlone);
@@ -135,7 +139,7 @@ class Combiner {
     running_ = true;
     gather(me, lock);
     send_off_the_hurried();
-    // It has no time to run for others.
+    // This caller has too little time left to run a batch.
     if (me.turn == Turn::kAlone) return hand_over();
     ran_ms_ = clock_.steady_ms();
     const auto end = waiting_.begin() + std::min(waiting_.size(), config_.together_max);
@@ -171,13 +175,13 @@ class Combiner {
   const base::Clock& clock_;
   const Run run_;
   const CombinerConfig config_;
-  mutable std::mutex mutex_;  // guards what follows
+  mutable std::mutex mutex_;  // Guards the members below.
   std::deque<Caller*> waiting_;
-  Caller* gathering_ = nullptr;  // who leads, while it waits for company
-  base::SteadyMs ran_ms_ = 0;    // the last run began
-  base::SteadyMs came_ms_ = 0;   // the last call
-  double mean_gap_ms_ = 1'000;   // between calls
-  bool running_ = false;         // somebody leads, or has been called to
+  Caller* gathering_ = nullptr;  // The leader, while it waits for more requests.
+  base::SteadyMs ran_ms_ = 0;  // Start of the last batch.
+  base::SteadyMs came_ms_ = 0;
+  double mean_gap_ms_ = 1'000;  // Mean time between arrivals.
+  bool running_ = false;  // A leader is active or has been woken.
 };
 
 }  // namespace bookstore::postgres

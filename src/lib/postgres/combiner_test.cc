@@ -1,4 +1,4 @@
-// What becomes of calls that come together, and of those whose turn does not come.
+// Tests batching, error isolation and deadlines of Combiner.
 #include "postgres/combiner.h"
 
 #include <future>
@@ -16,7 +16,7 @@ namespace {
 using ::testing::ElementsAre;
 using ::testing::SizeIs;
 
-// A database that doubles numbers, and answers when it is told to.
+// Fakes a database that doubles numbers and blocks until unblock() is called.
 class CombinerTest : public ::testing::Test {
  protected:
   using Numbers = Combiner<int, int>;
@@ -49,8 +49,8 @@ class CombinerTest : public ::testing::Test {
     open_ = true;
     changed_.notify_all();
   }
-  // One call is on its way; the others have come meanwhile, which nobody can see from outside:
-  // theirs are the deadlines of minutes.
+  // Starts one call that blocks, queues `numbers` behind it with long deadlines, and then unblocks
+  // the database. Returns the futures of all calls.
   std::vector<std::future<absl::StatusOr<int>>> behind_the_first(std::vector<int> numbers) {
     std::vector<std::future<absl::StatusOr<int>>> calls;
     calls.push_back(call(0));
@@ -77,20 +77,20 @@ class CombinerTest : public ::testing::Test {
   Numbers combiner_{clock_, runner(), {.gather_ms = 0, .together_max = 3, .hurry_ms = 0}};
 };
 
-TEST_F(CombinerTest, WhoeverIsAloneWaitsForNobody) {
+TEST_F(CombinerTest, SequentialCallsRunUnbatched) {
   open();
   EXPECT_EQ(*call(21).get(), 42);
   EXPECT_EQ(*call(4).get(), 8);
   EXPECT_THAT(runs_, ElementsAre(ElementsAre(21), ElementsAre(4)));
 }
 
-TEST_F(CombinerTest, ThoseWhoComeMeanwhileGoTogetherAndEachHearsItsOwn) {
+TEST_F(CombinerTest, QueuedCallsAreBatchedAndGetOwnReplies) {
   auto calls = behind_the_first({1, 2, 3, 4});
   for (size_t i = 0; i < calls.size(); ++i) EXPECT_EQ(*calls[i].get(), 2 * static_cast<int>(i));
-  EXPECT_THAT(runs_, ElementsAre(SizeIs(1), SizeIs(3), SizeIs(1)));  // three at most
+  EXPECT_THAT(runs_, ElementsAre(SizeIs(1), SizeIs(3), SizeIs(1)));  // At most three per batch.
 }
 
-TEST_F(CombinerTest, OneBadRequestDoesNotCostTheOthers) {
+TEST_F(CombinerTest, RejectedRequestDoesNotFailOthers) {
   refused_ = 2;
   refusal_ = make_status("23505", "duplicate key", "a_key");
   auto calls = behind_the_first({1, 2, 3});
@@ -99,40 +99,40 @@ TEST_F(CombinerTest, OneBadRequestDoesNotCostTheOthers) {
   EXPECT_EQ(*calls[3].get(), 6);
 }
 
-TEST_F(CombinerTest, WhatMayHaveHappenedIsNotDoneAgain) {
+TEST_F(CombinerTest, BatchWithUnknownOutcomeIsNotRerun) {
   refused_ = 2;
-  refusal_ = absl::UnavailableError("the server has gone");
+  refusal_ = absl::UnavailableError("connection lost");
   auto calls = behind_the_first({1, 2, 3});
   for (size_t i = 1; i < calls.size(); ++i)
     EXPECT_TRUE(absl::IsUnavailable(calls[i].get().status()));
   EXPECT_THAT(runs_, SizeIs(2));
 }
 
-TEST_F(CombinerTest, WhoseTurnDoesNotComeLeavesAtItsDeadline) {
+TEST_F(CombinerTest, QueuedCallTimesOutAtItsDeadline) {
   auto first = call(0);
   wait_for_runs(1);
-  EXPECT_TRUE(absl::IsDeadlineExceeded(call(1, /*patience_ms=*/20).get().status()));
+  EXPECT_TRUE(absl::IsDeadlineExceeded(call(1, /*timeout_ms=*/20).get().status()));
   open();
   EXPECT_TRUE(first.get().ok());
-  EXPECT_EQ(*call(5).get(), 10);  // nobody runs what was given up
+  EXPECT_EQ(*call(5).get(), 10);  // The timed-out request is never run.
   EXPECT_THAT(runs_, ElementsAre(ElementsAre(0), ElementsAre(5)));
 }
 
-// Its deadline would be everybody's.
-TEST_F(CombinerTest, WhoIsInAHurryGoesAlone) {
+// Otherwise its short deadline would apply to the whole batch.
+TEST_F(CombinerTest, CallWithShortDeadlineRunsAlone) {
   Numbers patient(clock_, runner(), {.hurry_ms = 30'000});
   auto first = std::async(std::launch::async,
                           [&] { return patient.call(0, base::Deadline::after(clock_, 60'000)); });
   wait_for_runs(1);
   auto hurried = std::async(std::launch::async,
                             [&] { return patient.call(1, base::Deadline::after(clock_, 20'000)); });
-  wait_for_runs(2);  // while the first is still on its way
+  wait_for_runs(2);  // The first call is still running.
   open();
   EXPECT_TRUE(first.get().ok());
   EXPECT_EQ(*hurried.get(), 2);
 }
 
-TEST_F(CombinerTest, SoDoesWhoseTimeRanLowWhileHeWaited) {
+TEST_F(CombinerTest, CallWhoseDeadlineNearsInQueueRunsAlone) {
   base::FakeClock clock;
   Numbers patient(clock, runner(), {.gather_ms = 0, .hurry_ms = 30'000});
   std::vector<std::future<absl::StatusOr<int>>> calls;
@@ -153,7 +153,7 @@ TEST_F(CombinerTest, SoDoesWhoseTimeRanLowWhileHeWaited) {
                                                      ElementsAre(2, 4)));
 }
 
-TEST_F(CombinerTest, AtABusyTimeTheyWaitForCompanyAndNotOnceThereIsEnough) {
+TEST_F(CombinerTest, UnderLoadWaitsUntilBatchIsFull) {
   open();
   Numbers busy(clock_, runner(),
                {.gather_ms = 30'000, .busy_per_second = 0, .together_max = 3, .hurry_ms = 0});
@@ -162,7 +162,7 @@ TEST_F(CombinerTest, AtABusyTimeTheyWaitForCompanyAndNotOnceThereIsEnough) {
       return busy.call(number, base::Deadline::after(clock_, 60'000));
     });
   };
-  EXPECT_EQ(*call_busy(1).get(), 2);  // nobody ran before it
+  EXPECT_EQ(*call_busy(1).get(), 2);  // No earlier batch, so no delay.
   std::vector<std::future<absl::StatusOr<int>>> calls;
   const base::SteadyMs began_ms = clock_.steady_ms();
   for (const int number : {2, 3, 4}) calls.push_back(call_busy(number));
@@ -171,7 +171,7 @@ TEST_F(CombinerTest, AtABusyTimeTheyWaitForCompanyAndNotOnceThereIsEnough) {
   EXPECT_THAT(runs_, ElementsAre(SizeIs(1), SizeIs(3)));
 }
 
-TEST_F(CombinerTest, AHundredThreadsHearEachItsOwnAnswer) {
+TEST_F(CombinerTest, ConcurrentCallersEachGetOwnReply) {
   open();
   std::vector<std::thread> threads;
   for (int thread = 0; thread < 100; ++thread) {

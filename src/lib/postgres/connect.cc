@@ -19,10 +19,10 @@
 namespace bookstore::postgres {
 namespace {
 
-// How long a server that takes writes waits for what the others say.
+// After the first writable server is found, how long to wait for the others.
 constexpr base::DurationMs kOthersMs = 100;
 
-// Each promotion of a standby begins a timeline; the name of the log's file begins with it.
+// Each promotion of a standby starts a new timeline, whose ID is the prefix of the WAL file name.
 constexpr char kTimeline[] = "SELECT left(pg_walfile_name(pg_current_wal_insert_lsn()), 8)";
 
 using Settings = std::vector<std::pair<std::string, std::string>>;
@@ -32,7 +32,8 @@ std::string element(const std::string& list, size_t index) {
   return all.size() == 1 ? all[0] : index < all.size() ? all[index] : "";
 }
 
-// What `conninfo` says, once for each of its servers. One that libpq cannot read is left to it.
+// Splits `conninfo` into settings per server. If it cannot be parsed, it is passed on unchanged so
+// that libpq handles it.
 std::vector<Settings> servers_of(const std::string& conninfo) {
   const std::unique_ptr<PQconninfoOption, void (*)(PQconninfoOption*)> options(
       PQconninfoParse(conninfo.c_str(), nullptr), PQconninfoFree);
@@ -57,8 +58,8 @@ std::vector<Settings> servers_of(const std::string& conninfo) {
 }
 
 PGconn* start(const Settings& settings) {
-  // Values that our connections always want; what `conninfo` says itself comes later and wins. A
-  // listener says nothing for hours: only the kernel's questions tell it that the other is gone.
+  // Defaults for all connections; values from `conninfo` come later and override them. TCP
+  // keepalives detect a dead server on a connection that is idle for hours, such as a listener's.
   std::vector<const char*> keys = {"application_name",    "client_encoding",
                                    "tcp_user_timeout",    "keepalives_idle",
                                    "keepalives_interval", "target_session_attrs"};
@@ -74,7 +75,8 @@ PGconn* start(const Settings& settings) {
   return connection;
 }
 
-// One server while it is asked. Asked for its timeline, too, where there are others.
+// A non-blocking connection attempt to one server. If there are several servers, it also queries
+// the server's timeline.
 class Candidate {
  public:
   Candidate(const Settings& settings, bool alone)
@@ -111,7 +113,7 @@ class Candidate {
       state_ = State::kOpen;
       return;
     }
-    // A few bytes, which a new socket has room for.
+    // The query is small enough for a new socket's buffer, so no flush is needed.
     reading_ = true;
     state_ = PQsendQuery(connection_.get(), kTimeline) == 1 ? State::kAsked : State::kRefused;
   }
@@ -145,10 +147,10 @@ class Candidate {
   std::string why_;
 };
 
-// The newest history that this process has seen, by conninfo.
+// The highest timeline that this process has seen for each conninfo. Thread-safe.
 class Timelines {
  public:
-  // False: a newer one is known.
+  // Records `timeline`. Returns false if a higher one was seen before.
   bool admit(const std::string& conninfo, uint32_t timeline) {
     const std::lock_guard lock(mutex_);
     uint32_t& newest = newest_[conninfo];
@@ -157,16 +159,16 @@ class Timelines {
   }
 
  private:
-  std::mutex mutex_;  // guards newest_
+  std::mutex mutex_;  // Guards newest_.
   std::map<std::string, uint32_t> newest_;
 };
 
 Timelines& timelines() {
-  static auto* const all = new Timelines;  // as long as the process
+  static auto* const all = new Timelines;  // Never destroyed.
   return *all;
 }
 
-// Until one of them has something to say. False: the time is over.
+// Waits for socket activity and advances the affected candidates. Returns false at the deadline.
 bool wait_for_any(std::vector<Candidate>& candidates, const base::Clock& clock,
                   base::Deadline deadline) {
   std::vector<pollfd> sockets;
@@ -208,7 +210,7 @@ absl::Status nobody(const std::vector<Candidate>& candidates) {
     absl::StrAppend(&reasons, reasons.empty() ? "" : "; ", "no connection within the deadline");
   if (std::ranges::any_of(candidates, &Candidate::is_standby)) {
     reasons =
-        "only a standby answers: bring the primary back, or make sure that it stays off and "
+        "only a standby is reachable: restart the primary, or make sure that it stays down and "
         "promote the standby (docs/database-standby.md); " +
         reasons;
   }
@@ -248,7 +250,7 @@ absl::StatusOr<pg_conn*> connect_to_primary(const std::string& conninfo, const b
   if (best == nullptr) return nobody(candidates);
   if (servers.size() > 1 && !timelines().admit(conninfo, best->timeline())) {
     best->refuse(
-        "the only server that takes writes is a former primary: another was promoted since");
+        "the only writable server is a former primary: another was promoted since");
     return nobody(candidates);
   }
   return best->release();

@@ -12,18 +12,20 @@ struct pg_conn;
 
 namespace bookstore::postgres {
 
-// `conninfo` names several servers: a primary and its standbys.
+// Returns true if `conninfo` lists more than one host, that is, a primary and its standbys.
 bool names_several_servers(const std::string& conninfo);
 
-// A new session, owned by the caller, with the server that takes writes now. All that `conninfo`
-// names are asked at once: a machine that is gone answers nothing at all, and whoever waited for it
-// would never reach the next. Of two that take writes the one with the newer history is right: the
-// other is a former primary that came back, and sells what is sold already. It is refused for as
-// long as this process lives, also while the newer one is away.
+// Connects to the current primary. The caller owns the returned connection. Returns UNAVAILABLE,
+// with each server's error, if no primary is reachable before `deadline`.
+//
+// All hosts in `conninfo` are tried in parallel, because a host that is down may not respond at all
+// and would use up the deadline. If two servers accept writes, the one with the higher timeline
+// wins: the other is a former primary that lacks recent orders and would sell the same stock again.
+// This process rejects it from then on, even while the newer primary is unavailable.
 absl::StatusOr<pg_conn*> connect_to_primary(const std::string& conninfo, const base::Clock& clock,
                                             base::Deadline deadline);
 
-// One line of libpq's own text (several lines, no password in it).
+// Return a libpq error message, which may span lines and contains no password, as a single line.
 std::string one_line(const char* message);
 std::string connection_message(const pg_conn* connection);
 

@@ -20,10 +20,11 @@
 namespace bookstore::postgres {
 namespace {
 
-// How long a cancelled statement may still answer before its connection is given up.
+// Time that a cancelled statement has to finish before its connection is marked broken.
 constexpr base::DurationMs kCancelGraceMs = 500;
-constexpr size_t kCancelsMax = 8;                         // under way at once
-constexpr std::chrono::milliseconds kCancelArrives(100);  // after the answer
+constexpr size_t kCancelsMax = 8;  // Concurrent cancel requests per process.
+// Wait for a cancel request after the result.
+constexpr std::chrono::milliseconds kCancelArrives(100);
 constexpr char kReadOnlyState[] = "25006";
 constexpr base::DurationMs kUnreplicatedEveryMs = 5'000;
 
@@ -37,10 +38,10 @@ std::string_view field(const PGresult* result, int code) {
   return text == nullptr ? std::string_view() : text;
 }
 
-// Who waits for the synchronous standby and is told to wait no longer hears that the commit is
-// done, and this beside it: it is done on that server, and lost if the standby takes over now. The
-// text is translated, the place in the server's source is not; whoever changed the source kept the
-// text.
+// Detects the warning that PostgreSQL sends when the wait for the synchronous standby is cancelled.
+// The commit then reports success, but exists only on the primary and is lost in a failover. The
+// message may be translated, so the source function is checked; the text is a fallback for builds
+// that renamed the function.
 bool tells_of_no_standby(const PGresult* notice) {
   return field(notice, PG_DIAG_SOURCE_FUNCTION) == "SyncRepWaitForLSN" ||
          field(notice, PG_DIAG_MESSAGE_PRIMARY).find("wait for synchronous replication") !=
@@ -55,7 +56,7 @@ absl::Status error_of(const PGresult* result) {
                      field(result, PG_DIAG_CONSTRAINT_NAME));
 }
 
-// Keeps the payloads, which base::annotate does not.
+// Like base::annotate, but keeps the status's payloads.
 absl::Status with_statement_number(const absl::Status& status, size_t number) {
   absl::Status out = base::annotate(status, absl::StrCat("statement ", number, " of the batch"));
   status.ForEachPayload(
@@ -63,7 +64,7 @@ absl::Status with_statement_number(const absl::Status& status, size_t number) {
   return out;
 }
 
-// Empty mask: the time is over. Interrupted waits are taken up again.
+// Returns the ready events, or 0 at the deadline. Retries on EINTR.
 short poll_socket(int fd, short events, const base::Clock& clock, base::Deadline deadline) {
   pollfd entry{.fd = fd, .events = events, .revents = 0};
   while (true) {
@@ -78,7 +79,7 @@ short poll_socket(int fd, short events, const base::Clock& clock, base::Deadline
 
 }  // namespace
 
-// One statement's wait: `deadline` moves once, when the cancel request has gone out.
+// Wait state of one command. `deadline` is extended once, when the cancel request is sent.
 struct Connection::Waiting {
   base::Deadline deadline;
   bool canceled = false;
@@ -101,7 +102,7 @@ absl::StatusOr<std::unique_ptr<Connection>> Connection::open(const std::string& 
 }
 
 absl::Status Connection::start_session(base::Deadline deadline) {
-  // Notices ("relation already exists, skipping") are for people at a prompt, but for one.
+  // Ignore all notices ("relation already exists, skipping") except the replication warning.
   PQsetNoticeReceiver(
       connection_,
       [](void* self, const PGresult* notice) {
@@ -109,12 +110,12 @@ absl::Status Connection::start_session(base::Deadline deadline) {
       },
       this);
   if (PQsetnonblocking(connection_, 1) != 0) {
-    return mark_broken(absl::UnavailableError("database: socket refused non-blocking mode"));
+    return mark_broken(absl::UnavailableError("database: cannot enable non-blocking mode"));
   }
-  // Plans are kept as long as the connection, and many are made while a table is young and small:
-  // one that scans then would scan for ever. Every statement of ours that matters has its index, so
-  // plans are made once, for any value, and scan only where there is none. A forbidden scan looks
-  // so dear that it would be compiled first: not that either.
+  // Plans are cached for the life of the connection, and a sequential scan chosen while a table is
+  // small would persist as it grows. Every important statement has an index, so use generic plans
+  // and allow a sequential scan only where no index applies. JIT is off because the penalty cost of
+  // such a scan would trigger compilation.
   return run(
       absl::StrCat(
           "SET plan_cache_mode = force_generic_plan; SET enable_seqscan = off; SET jit = off; "
@@ -139,7 +140,7 @@ std::string Connection::server() const {
 
 bool Connection::alive() {
   if (broken_) return false;
-  // A closing server sends its reason first: read until nothing or the end is there.
+  // A closing server sends an error message first, so read until EOF or until no data is pending.
   pollfd entry{.fd = PQsocket(connection_), .events = POLLIN, .revents = 0};
   while (!broken_ && poll(&entry, 1, 0) > 0) {
     if (PQconsumeInput(connection_) == 0) broken_ = true;
@@ -153,11 +154,11 @@ absl::Status Connection::mark_broken(absl::Status why) {
   return why;
 }
 
-// Best effort: the grace period decides. libpq waits without a deadline until the server has taken
-// the request, so that a server which stands still would hold us up, too: threads of their own
-// wait. Whoever finds none free leaves the statement to the server's own timeout.
+// Sends a best-effort cancel request; the grace period bounds the wait either way. PQcancel blocks
+// without a timeout on a stalled server, so it runs on a separate pool. If no thread is free, the
+// statement is left to the server's statement_timeout.
 void Connection::request_cancel() {
-  static auto* const threads = new base::WorkerPool("cancel", kCancelsMax, 0);  // till the end
+  static auto* const threads = new base::WorkerPool("cancel", kCancelsMax, 0);  // Never destroyed.
   const std::shared_ptr<PGcancel> cancel(PQgetCancel(connection_), [](PGcancel* request) {
     if (request != nullptr) PQfreeCancel(request);
   });
@@ -171,15 +172,15 @@ void Connection::request_cancel() {
   if (taken) cancel_arrived_ = arrived->get_future();
 }
 
-// After each command: what it has to say besides its results.
+// Runs after each command. Decides whether the connection is still usable and turns an unreplicated
+// commit into an error.
 absl::Status Connection::end_command(absl::Status status) {
-  // A request to cancel this one that is still on its way would end the next.
+  // A cancel request that is still in flight could cancel the next command.
   if (cancel_arrived_.valid() &&
       std::exchange(cancel_arrived_, {}).wait_for(kCancelArrives) != std::future_status::ready) {
     broken_ = true;
   }
-  // The server has become somebody's standby, or was told to write no more: the next session finds
-  // the one that does.
+  // The server has become a standby or was made read-only. A new connection will find the primary.
   if (sqlstate(status) == kReadOnlyState) broken_ = true;
   if (std::exchange(unreplicated_, false) && status.ok()) {
     telemetry::Throttle("commit_not_replicated", "", kUnreplicatedEveryMs)
@@ -197,7 +198,7 @@ absl::Status Connection::wait_readable(Waiting& waiting) {
     const short ready = poll_socket(PQsocket(connection_), wanted, clock_, waiting.deadline);
     if (ready == 0) {
       if (waiting.canceled) {
-        return mark_broken(absl::DeadlineExceededError("database: no answer within the deadline"));
+        return mark_broken(absl::DeadlineExceededError("database: no response within the deadline"));
       }
       waiting.canceled = true;
       request_cancel();
@@ -205,13 +206,13 @@ absl::Status Connection::wait_readable(Waiting& waiting) {
       continue;
     }
     if ((ready & (POLLIN | POLLERR | POLLHUP)) != 0) {
-      PQconsumeInput(connection_);  // on failure PQgetResult gives the error
+      PQconsumeInput(connection_);  // On failure, PQgetResult returns the error.
       return absl::OkStatus();
     }
   }
 }
 
-// The next PGresult of the running command, owned by the caller; null ends the command.
+// Returns the next PGresult of the current command, or null at its end. The caller owns it.
 absl::StatusOr<pg_result*> Connection::next_result(Waiting& waiting) {
   PQflush(connection_);
   while (PQisBusy(connection_) != 0) {
@@ -243,7 +244,7 @@ absl::Status Connection::run(const std::string& sql, base::Deadline deadline) {
   return finish_command(waiting);
 }
 
-// Reads the command's results to their end; the first error.
+// Reads all remaining results of the command and returns the first error.
 absl::Status Connection::finish_command(Waiting& waiting) {
   absl::Status first;
   while (true) {
@@ -266,11 +267,11 @@ absl::Status Connection::put_copy_data(std::string_view data, Waiting& waiting) 
     const int put = PQputCopyData(connection_, piece.data(), static_cast<int>(piece.size()));
     if (put < 0) return mark_broken(make_status("", connection_message(connection_), ""));
     if (put > 0) data.remove_prefix(piece.size());
-    // What is queued goes out before more is: a slow server must not fill our memory.
+    // Flush before queueing more, so that a slow server cannot make libpq's buffer grow.
     for (int unsent = PQflush(connection_); unsent != 0; unsent = PQflush(connection_)) {
       if (unsent < 0) return mark_broken(make_status("", connection_message(connection_), ""));
       if (poll_socket(PQsocket(connection_), POLLIN | POLLOUT, clock_, waiting.deadline) == 0)
-        return mark_broken(absl::DeadlineExceededError("database: COPY not taken in time"));
+        return mark_broken(absl::DeadlineExceededError("database: timed out sending COPY data"));
       PQconsumeInput(connection_);
     }
   }
@@ -290,7 +291,7 @@ absl::Status Connection::copy_in(const std::string& sql, std::string_view data,
     const OwnedResult result(raw);
     if (raw == nullptr || PQresultStatus(raw) != PGRES_COPY_IN) {
       const absl::Status status =
-          raw == nullptr ? absl::InternalError("database: no COPY began") : error_of(raw);
+          raw == nullptr ? absl::InternalError("database: COPY did not start") : error_of(raw);
       const absl::Status rest = finish_command(waiting);
       return rest.ok() ? status : rest;
     }
@@ -305,8 +306,8 @@ absl::Status Connection::copy_in(const std::string& sql, std::string_view data,
   return finish_command(waiting);
 }
 
-// Queues everything with libpq; prepares what this connection has not prepared yet. `prepared`
-// gets one entry a prepare message, in order.
+// Queues the statements and a sync, preparing those that are new to this connection. Appends one
+// (SQL, name) pair to `prepared` per prepare message, in order.
 absl::Status Connection::send_pipeline(std::span<const Item* const> items,
                                        std::vector<std::pair<std::string, std::string>>& prepared) {
   const auto name_in_batch = [&](const std::string& sql) -> const std::string* {
@@ -321,7 +322,7 @@ absl::Status Connection::send_pipeline(std::span<const Item* const> items,
     const std::string* name = name_in_batch(sql);
     if (name == nullptr) {
       BOOKSTORE_CHECK(prepared_.size() + prepared.size() < kStatementsMax,
-                      "too many different statements: is a value part of the text? ", sql);
+                      "too many distinct statements; pass values as parameters: ", sql);
       prepared.emplace_back(sql, absl::StrCat("s", prepared_.size() + prepared.size()));
       name = &prepared.back().second;
       if (PQsendPrepare(connection_, name->c_str(), sql.c_str(), 0, nullptr) == 0) break;
@@ -362,7 +363,7 @@ absl::StatusOr<std::vector<Result>> Connection::pipeline(std::span<const Item> i
   absl::Status first;
   size_t prepares_done = 0;
   std::optional<size_t> failed_at;
-  // Answers come in the order of the messages: a result and a null for each, then the sync.
+  // Results arrive in message order: a result and a null for each message, then the sync.
   for (bool synced = false; !synced;) {
     BOOKSTORE_ASSIGN_OR_RETURN(PGresult * raw, next_result(waiting));
     if (PQstatus(connection_) == CONNECTION_BAD) {
@@ -379,7 +380,7 @@ absl::StatusOr<std::vector<Result>> Connection::pipeline(std::span<const Item> i
         break;
       case PGRES_TUPLES_OK:
       case PGRES_COMMAND_OK:
-        // A prepare is answered before the statement that needs it.
+        // The result of a prepare precedes that of the statement that uses it.
         if (prepares_done < prepared.size() &&
             prepared[prepares_done].first == all[results.size()]->sql) {
           prepared_.insert(prepared[prepares_done++]);

@@ -24,30 +24,31 @@ struct pg_conn;
 
 namespace bookstore::postgres {
 
-// SQL with $1, $2, …; prepared on its first use by each connection. A constant:
+// An SQL statement with parameters $1, $2, …, which each connection prepares on first use:
 //   constexpr Statement kFree{"SELECT free FROM inventory.published_stock WHERE book_id = $1"};
-// The text must outlive the call (a Batch: its run()). A program has a bounded number of texts
-// (kStatementsMax a connection, CHECKed): lists go into array parameters, never into the text.
+// The text must outlive the call, or run() in the case of a Batch. A connection CHECKs that it sees
+// at most kStatementsMax distinct texts, so pass lists as array parameters and never in the text.
 struct Statement {
   std::string_view sql;
 };
 
 inline constexpr size_t kStatementsMax = 512;
-// One message of a batch; also the limit on statements of one Batch.
+// Maximum number of statements in one Batch.
 inline constexpr size_t kBatchMax = 4096;
-// What the server allows any statement, when our own deadlines fail to end it.
+// Server-side statement_timeout, a backstop in case client-side deadlines fail to end a statement.
 inline constexpr base::DurationMs kServerTimeoutMs = 60'000;
-// And how long an open transaction may say nothing. Whoever stands still there holds locks that the
-// next leader of the executor, or another orchestrator, waits for.
+// Server-side idle_in_transaction_session_timeout. A process that stalls inside a transaction holds
+// locks that the next executor leader or another orchestrator needs.
 inline constexpr base::DurationMs kSilentTransactionMs = 2'000;
 
-// One session. Used by one thread at a time. No call blocks past its deadline (plus
-// half a second in which a cancelled statement may still answer); after that the connection is
-// broken() and must be dropped, which Pool does.
+// One PostgreSQL session. Not thread-safe.
+//
+// A statement that reaches its deadline is cancelled and gets another 500 ms to finish. After that
+// the connection is broken() and must be discarded, which Pool does. See error.h for status codes.
 class Connection {
  public:
-  // `conninfo` is a libpq URL or key=value string; several hosts are allowed, the writable one is
-  // taken (connect.h). Its password never appears in an error.
+  // Connects to the primary among the hosts in `conninfo`, a libpq URL or key=value string (see
+  // connect.h). The password never appears in an error.
   static absl::StatusOr<std::unique_ptr<Connection>> open(const std::string& conninfo,
                                                           const base::Clock& clock,
                                                           base::Deadline deadline);
@@ -55,23 +56,24 @@ class Connection {
   Connection(const Connection&) = delete;
   Connection& operator=(const Connection&) = delete;
 
-  // One prepared statement, in a transaction of its own unless one is open.
+  // Runs a prepared statement in the open transaction, or else in its own.
   absl::StatusOr<Result> query(const Statement& statement, std::vector<Param> params,
                                base::Deadline deadline);
-  // SQL text without parameters, several statements allowed, no result: migrations, SET.
+  // Runs one or more SQL statements without parameters and discards their results. For migrations
+  // and SET.
   absl::Status run(const std::string& sql, base::Deadline deadline);
 
-  // COPY … FROM STDIN: `data` in the format that the statement names. Part of the open transaction,
-  // or one of its own.
+  // Runs COPY … FROM STDIN in the open transaction, or else in its own. `data` must be in the
+  // format that `sql` specifies.
   absl::Status copy_in(const std::string& sql, std::string_view data, base::Deadline deadline);
 
   bool broken() const { return broken_; }
   bool in_transaction() const;
-  // A statement of the open transaction failed: only rollback is left.
+  // Returns true if a statement of the open transaction has failed, so that it can only roll back.
   bool in_failed_transaction() const;
-  // False when the server has closed the session while it was idle. Does not wait.
+  // Returns false if the connection is broken or the server closed it while idle. Does not block.
   bool alive();
-  std::string server() const;  // "db2:5432": of several that were named, the one of this session
+  std::string server() const;  // Returns the connected server, such as "db2:5432".
   const base::Clock& clock() const { return clock_; }
 
  private:
@@ -86,9 +88,10 @@ class Connection {
 
   Connection(pg_conn* connection, const base::Clock& clock);
 
-  // Sent with the next statement, which saves a round trip.
+  // Defers a transaction's opening statements until the next statement, to save a round trip.
   void open_with(std::vector<Item> opening) { opening_ = std::move(opening); }
-  // Where nothing was sent since, there is nothing to end either.
+  // Discards the deferred statements. Returns true if there were any, in which case the server has
+  // no transaction to end.
   bool drop_opening() { return !std::exchange(opening_, {}).empty(); }
   absl::Status send_opening(base::Deadline deadline);
 
@@ -108,24 +111,24 @@ class Connection {
   pg_conn* connection_;
   const base::Clock& clock_;
   bool broken_ = false;
-  std::vector<Item> opening_;         // of a transaction in which nothing has been done yet
-  bool unreplicated_ = false;         // the running command's commit waited in vain for the standby
-  std::future<void> cancel_arrived_;  // of the running command, where it was too late
-  std::unordered_map<std::string, std::string> prepared_;  // SQL → name on the server
+  std::vector<Item> opening_;  // BEGIN and its settings, not sent yet.
+  bool unreplicated_ = false;  // The standby did not confirm the current command's commit.
+  std::future<void> cancel_arrived_;  // Valid if the current command was cancelled.
+  std::unordered_map<std::string, std::string> prepared_;  // Maps SQL text to its server-side name.
 };
 
-// Statements sent together and answered together: one round trip, one sync. Outside a Transaction
-// they are one transaction of their own (all or nothing). The first error is returned, with the
-// statement's number; nothing after it ran.
+// Statements that are pipelined in one round trip with a single sync. Outside a Transaction they
+// form one atomic transaction. Not thread-safe.
 class Batch {
  public:
   explicit Batch(Connection& connection) : connection_(connection) {}
 
-  // Returns the index of this statement's Result.
+  // Appends a statement and returns the index of its Result.
   size_t add(const Statement& statement, std::vector<Param> params);
   bool empty() const { return items_.empty(); }
   size_t size() const { return items_.size(); }
-  // Leaves the batch empty for another use.
+  // Runs the statements and empties the batch for reuse. Returns the first error, annotated with
+  // the statement's index; later statements do not run.
   absl::StatusOr<std::vector<Result>> run(base::Deadline deadline);
 
  private:

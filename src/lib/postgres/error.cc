@@ -45,7 +45,7 @@ absl::Status make_status(std::string_view sqlstate, std::string_view primary_mes
   absl::Status status(
       code_of(sqlstate),
       absl::StrCat(
-          "database: ", quotes_values ? "a value does not fit" : base::absl_view(primary_message),
+          "database: ", quotes_values ? "invalid value" : base::absl_view(primary_message),
           " (", base::absl_view(sqlstate), constraint.empty() ? "" : ", constraint ",
           base::absl_view(constraint), ")"));
   status.SetPayload(kSqlstateUrl, absl::Cord(base::absl_view(sqlstate)));
@@ -67,7 +67,7 @@ bool disk_full(const absl::Status& status) {
   return sqlstate(status) == "53100";
 }
 bool changed_nothing(const absl::Status& status) {
-  // Who was cut off (UNAVAILABLE) may have committed; a full disk is everybody's.
+  // After UNAVAILABLE the transaction may have committed, and a full disk affects all requests.
   return !sqlstate(status).empty() && !absl::IsUnavailable(status) &&
          !absl::IsResourceExhausted(status);
 }

@@ -7,28 +7,31 @@
 
 namespace bookstore::postgres {
 
-// How the database's errors become absl::Status:
-//   unique violation → ALREADY_EXISTS; other broken constraint → FAILED_PRECONDITION;
-//   serialization failure, deadlock → ABORTED (do it again from the start);
-//   no connection, shutdown, too many connections, read-only standby → UNAVAILABLE;
-//   cancelled, statement or lock timeout → DEADLINE_EXCEEDED; bad value → INVALID_ARGUMENT;
-//   disk or memory full → RESOURCE_EXHAUSTED; wrong password → UNAUTHENTICATED; else INTERNAL.
-// Messages never carry a value of a row or parameter: only the server's primary message (left out
-// for data errors, which quote the value), SQLSTATE and the constraint's name.
-// UNAVAILABLE or DEADLINE_EXCEEDED of a commit means that its outcome is unknown.
+// Converts a database error to an absl::Status:
+// - Unique violation: ALREADY_EXISTS. Other constraint violation: FAILED_PRECONDITION.
+// - Serialization failure or deadlock: ABORTED (retry the whole transaction).
+// - No connection, shutdown, too many connections or read-only server: UNAVAILABLE.
+// - Cancellation, statement timeout or lock timeout: DEADLINE_EXCEEDED.
+// - Invalid value: INVALID_ARGUMENT. Out of disk or memory: RESOURCE_EXHAUSTED.
+// - Wrong password: UNAUTHENTICATED. Missing privilege: PERMISSION_DENIED. Otherwise INTERNAL.
+//
+// Messages never contain row or parameter values. They consist of the server's primary message
+// (omitted for data errors, which quote the value), the SQLSTATE and the constraint name. If a
+// commit returns UNAVAILABLE or DEADLINE_EXCEEDED, its outcome is unknown.
 absl::Status make_status(std::string_view sqlstate, std::string_view primary_message,
                          std::string_view constraint);
-// DEADLINE_EXCEEDED: the server has committed, its synchronous standby has not said so in time.
-// Whether the commit lasts depends on which of the two goes on.
+// Returns DEADLINE_EXCEEDED for a commit that the synchronous standby did not confirm in time. The
+// commit exists on the primary but may be lost in a failover.
 absl::Status not_replicated();
 
-// The five characters of the SQLSTATE, empty when the error did not come from the server.
+// Returns the five-character SQLSTATE, or empty if the error did not come from the server.
 std::string sqlstate(const absl::Status& status);
-// The server's disk is full: the statement changed nothing.
+// Returns true if the statement failed, without effect, because the server's disk is full.
 bool disk_full(const absl::Status& status);
-// The server refused what one transaction asked for, for what it asked: without it others may pass.
+// Returns true if the server rolled the transaction back for a reason that may be specific to its
+// statements, so that a subset of them may succeed.
 bool changed_nothing(const absl::Status& status);
-// The name of the broken constraint, empty when there is none.
+// Returns the name of the violated constraint, or empty if there is none.
 std::string constraint(const absl::Status& status);
 
 }  // namespace bookstore::postgres

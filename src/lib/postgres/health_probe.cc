@@ -17,7 +17,7 @@ constexpr Statement kStandbys{
     " (SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming' "
     "  AND sync_state IN ('sync', 'quorum')) AS synchronous"};
 
-// No row while all is confirmed, or no commit waits for that.
+// Returns no row if the standby has flushed all WAL or if commits do not wait for it.
 constexpr Statement kStandbyBehind{
     "SELECT max(flush_lsn)::text AS position FROM pg_stat_replication "
     "WHERE sync_state IN ('sync', 'quorum') "
@@ -25,7 +25,7 @@ constexpr Statement kStandbyBehind{
     "HAVING max(flush_lsn) < pg_current_wal_flush_lsn()"};
 
 constexpr char kRemedy[] =
-    "bring it back, or sell without it, as a superuser at the primary: "
+    "restart the standby, or run without it (as a superuser on the primary): "
     "ALTER SYSTEM SET synchronous_standby_names = '', then SELECT pg_reload_conf()";
 
 base::Trouble commits_wait(const std::string& why) {
@@ -33,7 +33,7 @@ base::Trouble commits_wait(const std::string& why) {
 }
 
 base::Trouble one_server(const std::string& why) {
-  return {kOneServer, absl::StrCat(why, ", so what is sold now is on one server alone")};
+  return {kOneServer, absl::StrCat(why, ", so new orders are stored on one server only")};
 }
 
 bool commits_ignore_standbys(const Row& row) {
@@ -42,7 +42,7 @@ bool commits_ignore_standbys(const Row& row) {
 
 base::Trouble read_waiting(const Row& row) {
   if (row.raw("names").empty() || commits_ignore_standbys(row)) return {};
-  // Every role sees that somebody is attached, though not how.
+  // Every role can see that a standby is attached, but not its sync state.
   if (row.int64(row.boolean("may_see") ? "synchronous" : "attached") > 0) return {};
   return commits_wait("no standby: none of synchronous_standby_names (" + row.text("names") +
                       ") is attached");
@@ -55,7 +55,7 @@ base::Trouble read_standbys(const Row& row) {
     return one_server("no standby: synchronous_commit is " + row.text("waits"));
   if (!row.boolean("may_see")) {
     return absl::StrCat(
-        "this role may not see whether a standby is there: GRANT pg_read_all_stats "
+        "this role cannot read the replication status: GRANT pg_read_all_stats "
         "TO \"",
         row.text("role"), "\"");
   }
@@ -104,15 +104,15 @@ absl::StatusOr<base::Trouble> HealthProbe::ask() {
   return trouble;
 }
 
-// A machine that loses power closes no connection: for a minute (wal_sender_timeout) the primary
-// lists it as streaming, and nothing is sold.
+// A standby host that loses power does not close its connection. The primary lists it as streaming
+// for a minute (wal_sender_timeout), during which all commits block.
 absl::StatusOr<base::Trouble> HealthProbe::why_standby_is_silent(base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const Result rows, (*lease_)->query(kStandbyBehind, {}, deadline));
   const base::SteadyMs now_ms = pool_.clock().steady_ms();
   const std::string position = rows.empty() ? "" : rows[0].text("position");
   if (std::exchange(standby_position_, position) != position) standby_moved_ms_ = now_ms;
   if (position.empty() || now_ms - standby_moved_ms_ < timeout_ms_) return base::Trouble();
-  return commits_wait("the standby confirms nothing");
+  return commits_wait("no responsive standby");
 }
 
 }  // namespace bookstore::postgres

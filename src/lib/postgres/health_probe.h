@@ -12,23 +12,24 @@
 
 namespace bookstore::postgres {
 
-// Codes of the troubles below.
-inline constexpr std::string_view kNoStandby = "no_standby";  // every commit waits for one
-inline constexpr std::string_view kOneServer = "one_server";  // orders get through all the same
+// HealthIssue codes.
+inline constexpr std::string_view kNoStandby = "no_standby";  // Commits block on a missing standby.
+// Commits succeed but are not replicated.
+inline constexpr std::string_view kOneServer = "one_server";
 
-// Why what is sold now would be lost with this server: no synchronous standby confirms it. None:
-// one does.
+// Checks that a synchronous standby confirms commits. Returns the issue if none does, or an empty
+// issue if one does.
 absl::StatusOr<base::Trouble> why_no_standby(Connection& connection, base::Deadline deadline);
-// The worst of those reasons, which also holds for who wants no standby: the server answers every
-// question and finishes no commit. None: it does not wait for one that is missing.
+// Checks only for the worst case, which also matters to single-server setups: the server is
+// configured to wait for a standby that is not attached, so reads succeed and all commits block.
 absl::StatusOr<base::Trouble> why_commits_wait(Connection& connection, base::Deadline deadline);
 
-// Asks the database one small question again and again on a thread of its own, so that /readyz can
-// say why it is not there without waiting for it. Keeps one of the pool's connections for itself,
-// so that a pool that is busy is told from a database that hangs. Where the pool's conninfo names
-// several servers, one that sells without a synchronous standby is not ready: what it says is done
-// would be lost with it. Owns the thread; `pool` outlives it and has a connection more than its
-// other users hold at once.
+// Polls the database on a background thread, so that /readyz can report its health without
+// blocking. It holds one connection of the pool permanently, to distinguish a busy pool from a hung
+// database. If the pool's conninfo lists several servers, a primary without a synchronous standby
+// is reported as an issue, because its commits would be lost in a failover.
+//
+// `pool` must outlive the probe and have one more connection than its other users need.
 class HealthProbe {
  public:
   static constexpr base::DurationMs kIntervalMs = 1'000;
@@ -39,7 +40,7 @@ class HealthProbe {
   HealthProbe(const HealthProbe&) = delete;
   HealthProbe& operator=(const HealthProbe&) = delete;
 
-  // None when the last question was answered. Never waits. Any thread.
+  // Returns the result of the last check; empty if it found no issue. Non-blocking and thread-safe.
   base::Trouble trouble() const;
 
  private:
@@ -49,11 +50,11 @@ class HealthProbe {
   Pool& pool_;
   const bool wants_standby_;
   const base::DurationMs timeout_ms_;
-  std::optional<Lease> lease_;  // of the probe's thread
-  // Where in the log a standby that is behind has stood, and since when; of the probe's thread.
+  std::optional<Lease> lease_;  // Used only by the probe's thread.
+  // WAL position of a lagging standby and when it last changed. Used only by the probe's thread.
   std::string standby_position_;
   base::SteadyMs standby_moved_ms_ = 0;
-  mutable std::mutex mutex_;  // guards trouble_
+  mutable std::mutex mutex_;  // Guards issue_.
   base::Trouble trouble_ = base::Trouble::not_asked();
   base::PeriodicTask task_;
 };

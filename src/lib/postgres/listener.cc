@@ -16,8 +16,8 @@
 namespace bookstore::postgres {
 namespace {
 
-// A server that stands still, or whose machine is gone, sends nothing, as one without news does: it
-// is asked whether it is there.
+// A stalled or dead server is indistinguishable from one without notifications, so the server is
+// pinged after this long without data.
 constexpr base::DurationMs kSilenceMs = 5'000;
 constexpr base::DurationMs kAnswerMs = 2'000;
 
@@ -28,7 +28,7 @@ bool is_channel_name(const std::string& name) {
 }
 
 OutageLog& deafness() {
-  static OutageLog& log = *new OutageLog("listener_lost", "listener_back");
+  static OutageLog& log = *new OutageLog("listener_lost", "listener_recovered");
   return log;
 }
 
@@ -65,7 +65,7 @@ Listener::~Listener() {
 void Listener::interrupt() {
   const uint64_t one = 1;
   [[maybe_unused]] const auto written =
-      write(wake_fd_, &one, sizeof one);  // full means set already
+      write(wake_fd_, &one, sizeof one);  // A failure means that the eventfd is already signalled.
 }
 
 absl::StatusOr<std::optional<Notification>> Listener::wait(base::Deadline deadline) {

@@ -16,25 +16,25 @@ struct Notification {
   std::string payload;
 };
 
-// A session of its own that LISTENs. NOTIFY may be lost while the session is away: after every
-// open() read what you care about once, then wait. The log says when a process no longer hears its
-// channels, and when it does again. interrupt() from any thread, the rest from one.
+// Receives LISTEN/NOTIFY notifications on a dedicated connection. Notifications are lost while
+// disconnected, so read the current state once after every open() and only then wait. Loss and
+// recovery of the connection are logged. Not thread-safe, except for interrupt().
 class Listener {
  public:
-  // Channel names are constants of ours: lower case letters, digits and _ (CHECKed).
+  // Connects and subscribes. CHECKs that channel names contain only a-z, 0-9 and _.
   static absl::StatusOr<std::unique_ptr<Listener>> open(const std::string& conninfo,
                                                         const std::vector<std::string>& channels,
                                                         const base::Clock& clock,
                                                         base::Deadline deadline);
   ~Listener();
 
-  // The next notification; empty at the deadline; CANCELLED after interrupt(); UNAVAILABLE when
-  // the session is lost (open another).
+  // Returns the next notification, or empty at the deadline. Returns CANCELLED after interrupt(),
+  // and UNAVAILABLE if the connection is lost; open a new Listener then.
   absl::StatusOr<std::optional<Notification>> wait(base::Deadline deadline);
-  // True when there was one: it and all others that arrive within `gather_ms` of it are forgotten,
-  // for those who look at everything anyway. Otherwise as wait().
+  // Like wait(), but returns only whether a notification arrived. Discards it and all that follow
+  // within `gather_ms`. For callers that reread the full state anyway.
   absl::StatusOr<bool> wait_for_any(base::Deadline deadline, base::DurationMs gather_ms = 0);
-  // Ends the running wait and every later one. Any thread.
+  // Cancels the current wait and all later ones. Thread-safe.
   void interrupt();
 
  private:
@@ -50,10 +50,10 @@ class Listener {
   absl::Status ask();
   absl::Status lost();
 
-  const std::string channels_;  // for the log
+  const std::string channels_;  // Comma-separated, for the log.
   std::unique_ptr<Connection> connection_;
-  int wake_fd_;                  // an eventfd
-  base::SteadyMs heard_ms_ = 0;  // of the server
+  int wake_fd_;  // An eventfd.
+  base::SteadyMs heard_ms_ = 0;  // When the server last sent data.
 };
 
 }  // namespace bookstore::postgres

@@ -14,7 +14,7 @@
 namespace bookstore::postgres {
 namespace {
 
-// Any constant of our own: every migrating process takes this advisory lock.
+// Arbitrary key of the advisory lock that every migrating process takes.
 constexpr int64_t kMigrationLock = 0x626f6f6b73746f72;
 
 constexpr char kCreateTable[] = R"sql(
@@ -43,7 +43,7 @@ std::string checksum_of(const std::string& sql) {
   return absl::StrFormat("xxh3:%016x", base::hash64(sql));
 }
 
-// The number in front of "0001_catalogue.sql"; 0 for any other name.
+// Returns the numeric prefix of a name like "0001_catalogue.sql", or 0 if the name is malformed.
 int version_of(const std::string& name) {
   if (name.size() < 10 || name[4] != '_' || !name.ends_with(".sql")) return 0;
   int version = 0;
@@ -74,13 +74,13 @@ absl::StatusOr<Files> read_files(const std::filesystem::path& folder) {
     const auto [place, added] = files.emplace(version, MigrationFile{name, sql, checksum_of(sql)});
     if (!added) {
       return absl::FailedPreconditionError(
-          absl::StrCat("migrations: ", place->second.name, " and ", name, " have one number"));
+          absl::StrCat("migrations: ", place->second.name, " and ", name, " have the same number"));
     }
   }
   return files;
 }
 
-// Every applied version must still be what it was; gives the highest one.
+// Verifies that the applied migrations match the files. Returns the highest applied version.
 absl::StatusOr<int> check_applied(const Result& applied, const Files& files) {
   int highest = 0;
   std::set<int> known;

@@ -11,15 +11,16 @@
 namespace bookstore::postgres {
 
 struct MigrationReport {
-  std::vector<std::string> applied;  // file names, in order; empty when there was nothing to do
-  int version = 0;                   // the highest version the database now has
+  std::vector<std::string> applied;  // File names in order; empty if already up to date.
+  int version = 0;  // Highest applied version.
 };
 
-// Brings the database to the newest file of `folder` (NNNN_name.sql, forward only). Each file runs
-// in one transaction together with its row in public.schema_migration; an advisory lock lets one
-// process do it at a time, the others wait within the deadline. FAILED_PRECONDITION with one clear
-// sentence when an applied file was changed or is missing, when a new file sorts before an applied
-// one, or when two files have one number.
+// Applies the new migrations in `folder` (NNNN_name.sql, forward only). Each file runs in one
+// transaction together with its row in public.schema_migration. An advisory lock serialises
+// concurrent processes, which wait until `deadline` at most.
+//
+// Returns FAILED_PRECONDITION if an applied file was changed or is missing, if a new file sorts
+// before an applied one, or if two files have the same number.
 absl::StatusOr<MigrationReport> migrate(Connection& connection, const std::filesystem::path& folder,
                                         base::Deadline deadline);
 

@@ -10,22 +10,23 @@
 
 namespace bookstore::postgres {
 
-// Since when this process does not reach something. It outlives pools and sessions: those that find
-// out together, or come one after the other, have one outage. Any thread.
+// Logs the start and the end of an outage once per process, however many pools or connections
+// observe it. Thread-safe.
 class OutageLog {
  public:
-  // The events' names, which are literals.
+  // Takes the names of the two log events, which must be string literals.
   OutageLog(std::string_view lost, std::string_view back) : lost_(lost), back_(back) {}
 
-  // How the last try ended: a line when an outage begins, and one when it ends, with how long it
-  // was. `key` is not told, `channel` is where there is one.
+  // Records the result of a connection attempt to `key`. Logs the first failure, and the first
+  // success after it with the downtime. `key` may contain a password and is never logged; `channel`
+  // is logged if it is not empty.
   void note(const std::string& key, const absl::Status& status, base::SteadyMs now_ms,
             const std::string& channel = "");
 
  private:
   const std::string_view lost_;
   const std::string_view back_;
-  std::mutex mutex_;  // guards since_ms_
+  std::mutex mutex_;  // Guards since_ms_.
   std::map<std::string, base::SteadyMs> since_ms_;
 };
 

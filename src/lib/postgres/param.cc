@@ -7,7 +7,8 @@ namespace {
 
 std::string real_text(double value) {
   char buffer[40];
-  const auto end = std::to_chars(buffer, buffer + sizeof buffer, value).ptr;  // shortest exact form
+  // Shortest exact form.
+  const auto end = std::to_chars(buffer, buffer + sizeof buffer, value).ptr;
   return std::string(buffer, end);
 }
 
@@ -53,15 +54,15 @@ Param::Param(const std::vector<std::optional<std::string>>& values)
 Param::Param(const std::vector<double>& values)
     : text_(joined(values, [](std::string& out, double v) { out += real_text(v); })) {}
 
-// In PostgreSQL's binary form (array_send in its source): text would be twice as long, and be taken
-// apart a character at a time.
+// Uses PostgreSQL's binary array format (array_send in its source). The text form would be twice as
+// long and be parsed character by character.
 Param::Param(const std::vector<Bytes>& values) : text_(std::string()), binary_(true) {
   constexpr uint32_t kByteaOid = 17;
   const uint32_t dimensions = values.empty() ? 0 : 1;
   for (const uint32_t word : {dimensions, 0U, kByteaOid}) append_big_endian(*text_, word);
   if (values.empty()) return;
   append_big_endian(*text_, static_cast<uint32_t>(values.size()));
-  append_big_endian(*text_, 1);  // the first index
+  append_big_endian(*text_, 1);  // Lower bound of the array.
   for (const Bytes& value : values) {
     append_big_endian(*text_, static_cast<uint32_t>(value.value.size()));
     *text_ += value.value;

@@ -11,23 +11,24 @@
 
 namespace bookstore::postgres {
 
-// A bytea value, to tell it from text.
+// Marks a string as a bytea value rather than text.
 struct Bytes {
   std::string value;
 
   friend bool operator==(const Bytes&, const Bytes&) = default;
 };
 
-// One value for $1, $2, … of a Statement: the C++ type says how it is sent, the server infers the
-// column's type from the statement (write a cast where it cannot: `unnest($1::text[])`).
-// Implicit on purpose: `connection.query(kInsert, {id, quantity, std::nullopt}, deadline)`.
+// A value for a parameter ($1, $2, …) of a Statement. The C++ type determines the encoding. The
+// server infers the SQL type from the statement; add a cast where it cannot: `unnest($1::text[])`.
+// The constructors are implicit on purpose:
+//   connection.query(kInsert, {id, quantity, std::nullopt}, deadline)
 class Param {
  public:
   Param(std::nullopt_t) {}  // NULL
   template <std::integral T>
     requires(!std::same_as<T, bool> && !std::same_as<T, char>)
   Param(T value) : text_(std::to_string(value)) {}
-  // A template, so that no pointer turns into a bool by accident.
+  // A template, so that pointers do not convert to bool.
   template <std::same_as<bool> T>
   Param(T value) : text_(value ? "t" : "f") {}
   Param(double value);
@@ -48,7 +49,7 @@ class Param {
 
   bool is_null() const { return !text_.has_value(); }
   bool is_binary() const { return binary_; }
-  // The bytes on the wire; only when not null.
+  // Returns the encoded value. Requires !is_null().
   const std::string& wire() const { return *text_; }
 
  private:
@@ -56,8 +57,8 @@ class Param {
   bool binary_ = false;
 };
 
-// What each of several rows has in one column, for `unnest($1::text[], $2::bigint[], …)`. `field`
-// is a member of what the pointers in `rows` point at, or a function of it.
+// Builds an array parameter from one field of each row, for `unnest($1::text[], $2::bigint[], …)`.
+// `rows` holds pointers, and `field` is a member pointer or a function of the pointee.
 template <class Rows, class Field>
 Param column(const Rows& rows, Field field) {
   using Value = std::decay_t<decltype(std::invoke(field, **rows.begin()))>;
@@ -66,10 +67,10 @@ Param column(const Rows& rows, Field field) {
   for (const auto* row : rows) values.push_back(std::invoke(field, *row));
   return Param(values);
 }
-// A column of arrays is sent as their text, as unnest() would take nested ones apart: `x::text[]`.
+// Returns the text form of an array. Use it for a column of arrays, because unnest() would flatten
+// a nested array, and cast each element back with `x::text[]`.
 std::string array_text(const std::vector<std::string>& values);
 
-// A date or time as the database's text form is a plain string: `to_timestamp($1 / 1000.0)` with
-// milliseconds is what our statements use instead.
+// There is no parameter type for timestamps. Pass milliseconds and use `to_timestamp($1 / 1000.0)`.
 
 }  // namespace bookstore::postgres

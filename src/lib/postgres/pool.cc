@@ -13,7 +13,7 @@
 namespace bookstore::postgres {
 namespace {
 
-// Shorter waits are how a pool is meant to work.
+// Shorter waits for a connection are normal and are not logged.
 constexpr base::DurationMs kLongWaitMs = 1'000;
 constexpr base::DurationMs kExhaustedEveryMs = 5'000;
 
@@ -25,7 +25,7 @@ void tell_exhausted(size_t connections, size_t still_waiting, base::DurationMs w
 }
 
 OutageLog& outages() {
-  static OutageLog& log = *new OutageLog("database_lost", "database_back");
+  static OutageLog& log = *new OutageLog("database_lost", "database_recovered");
   return log;
 }
 
@@ -48,7 +48,7 @@ Pool::~Pool() {
   BOOKSTORE_CHECK(lent() == 0, "a lease outlives its pool");
 }
 
-// Null: one may be opened.
+// Waits for a slot. Returns an idle connection, or null if the caller must open one.
 absl::StatusOr<std::unique_ptr<Connection>> Pool::take_turn(base::Deadline deadline) {
   std::unique_lock lock(mutex_);
   if (lent_ < options_.connections_max) {
@@ -96,11 +96,11 @@ absl::StatusOr<std::unique_ptr<Connection>> Pool::connect(base::Deadline deadlin
   }
   const bool in_a_hurry = deadline.remaining_ms(clock_) < kLongWaitMs;
   auto opened = Connection::open(options_.conninfo, clock_, deadline);
-  // Who had no time for a connection has learnt nothing of the database.
+  // Running out of a short deadline is no evidence of an outage.
   if (!in_a_hurry || !deadline.passed(clock_))
     outages().note(options_.conninfo, opened.status(), clock_.steady_ms());
   const std::lock_guard lock(mutex_);
-  // A timeout says more about its caller's deadline than about the next one's.
+  // Cache only UNAVAILABLE. A timeout depends on this caller's deadline, not on the next caller's.
   refusal_ = absl::IsUnavailable(opened.status()) ? opened.status() : absl::OkStatus();
   refused_until_ms_ = clock_.steady_ms() + kConnectPauseMs;
   return opened;
@@ -124,8 +124,8 @@ size_t Pool::waiting() const {
 }
 
 void Pool::give_back(std::unique_ptr<Connection> connection) {
-  // Closed outside the lock when it cannot be used again. One that broke speaks for its server: the
-  // idle ones would each cost somebody a deadline to find that out.
+  // Unusable connections are closed outside the lock. A broken connection implies that the idle
+  // ones are broken too, and each would otherwise cost a caller its deadline.
   std::vector<std::unique_ptr<Connection>> stale;
   const bool server_lost = connection != nullptr && connection->broken();
   if (server_lost || (connection != nullptr && connection->in_transaction())) connection.reset();
@@ -139,7 +139,7 @@ void Pool::give_back(std::unique_ptr<Connection> connection) {
   Waiting* next = waiting_.front();
   waiting_.pop_front();
   next->lent = true;
-  next->called.notify_one();  // with the lock held: once it wakes, `next` is gone
+  next->called.notify_one();  // Must hold the lock: `next` is destroyed once its thread wakes.
 }
 
 }  // namespace bookstore::postgres

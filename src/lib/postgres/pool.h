@@ -22,14 +22,15 @@ struct PoolOptions {
   size_t connections_max = 4;
 };
 
-// For searches, which make the database compute: more of them at once than there are processors
-// would only slow each one down, so the others wait in line. They have a pool of their own, as
-// nobody else should wait behind them.
+// Returns options for a separate pool for CPU-bound search queries, with one connection per CPU.
+// More concurrent searches would only slow each other down, and a separate pool keeps other queries
+// from queueing behind them.
 PoolOptions pool_for_searches(std::string conninfo);
 
 class Pool;
 
-// A connection lent by a Pool, given back by the destructor. One thread. Not past the Pool's life.
+// A connection borrowed from a Pool and returned by the destructor. Must not outlive the pool. Not
+// thread-safe.
 class Lease {
  public:
   Lease(Lease&&) noexcept = default;
@@ -44,15 +45,15 @@ class Lease {
       : pool_(&pool), connection_(std::move(connection)) {}
 
   Pool* pool_;
-  std::unique_ptr<Connection> connection_;  // null when moved from
+  std::unique_ptr<Connection> connection_;  // Null when moved from.
 };
 
-// At most `connections_max` sessions, opened when first needed, kept open, replaced when broken,
-// and then all that nobody uses: they lead to the same server. Who waits for one is served in turn:
-// else a thread that gives back and asks again would overtake the others for as long as it has
-// work. A database that does not let us in is asked again after kConnectPauseMs; until then
-// everybody hears what the last one heard: many callers would only slow its recovery down. Any
-// thread.
+// Pool of at most `connections_max` connections, opened on demand and kept open. Thread-safe.
+// - When a connection breaks, all idle ones are closed too, because they use the same server.
+// - Waiters are served in FIFO order. Otherwise a thread that releases and reacquires in a loop
+//   could starve the others.
+// - After a failed connect, further attempts return the same error for kConnectPauseMs, so that
+//   many callers do not slow down the database's recovery.
 class Pool {
  public:
   static constexpr base::DurationMs kConnectPauseMs = 200;
@@ -62,14 +63,14 @@ class Pool {
   Pool(const Pool&) = delete;
   Pool& operator=(const Pool&) = delete;
 
-  // Waits for a free connection, then opens one if it must. DEADLINE_EXCEEDED when all are lent
-  // until then; UNAVAILABLE when the database does not let us in.
+  // Waits for a free slot and opens a connection if necessary. Returns DEADLINE_EXCEEDED if all
+  // connections stay in use until `deadline`, and UNAVAILABLE if connecting fails.
   absl::StatusOr<Lease> acquire(base::Deadline deadline);
-  // acquire, one statement, give back.
+  // Runs one statement on a pooled connection.
   absl::StatusOr<Result> query(const Statement& statement, std::vector<Param> params,
                                base::Deadline deadline);
 
-  // For metrics: connections that are lent out now, and callers that wait for one.
+  // Return the number of connections in use and of callers waiting for one. For metrics.
   size_t lent() const;
   size_t waiting() const;
   const base::Clock& clock() const { return clock_; }
@@ -79,7 +80,7 @@ class Pool {
   friend class Lease;
   struct Waiting {
     std::condition_variable called;
-    bool lent = false;  // a connection is counted as lent to this one
+    bool lent = false;  // A slot has been handed to this waiter.
   };
   absl::StatusOr<std::unique_ptr<Connection>> take_turn(base::Deadline deadline);
   void give_back(std::unique_ptr<Connection> connection);
@@ -87,19 +88,19 @@ class Pool {
 
   const PoolOptions options_;
   const base::Clock& clock_;
-  mutable std::mutex mutex_;      // guards what follows
-  std::deque<Waiting*> waiting_;  // first come, first served; empty while lent_ is below the most
+  mutable std::mutex mutex_;  // Guards the members below.
+  std::deque<Waiting*> waiting_;  // FIFO; empty while in_use_ is below the maximum.
   std::vector<std::unique_ptr<Connection>> idle_;
   size_t lent_ = 0;
-  absl::Status refusal_;  // of the last try to connect, while it counts
+  absl::Status refusal_;  // Cached error of the last connect; OK if there is none.
   base::SteadyMs refused_until_ms_ = 0;
 };
 
 inline constexpr int kTransactionTriesMax = 5;
 
-// Runs `work(Transaction&) -> absl::Status` in a transaction and commits it, if the work did not;
-// runs it again from the start when the database answers ABORTED (deadlock, serialization), at most
-// kTransactionTriesMax times within the deadline. `work` must have no effect outside the database.
+// Runs `work(Transaction&) -> absl::Status` in a transaction and commits it, unless `work` failed
+// or committed itself. On ABORTED (deadlock, serialization failure), starts over, up to
+// kTransactionTriesMax tries within the deadline. `work` must have no effects outside the database.
 template <class Work>
 absl::Status in_transaction(Pool& pool, base::Deadline deadline, Work work,
                             Transaction::Options options = {}) {

@@ -1,4 +1,4 @@
-// What the pool and the probe make of a database that refuses, hangs and comes back.
+// Tests Pool and HealthProbe against a database that refuses connections, hangs and recovers.
 #include "postgres/pool.h"
 
 #include <arpa/inet.h>
@@ -27,7 +27,7 @@ using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::MatchesRegex;
 
-// Listens where a database would. Refuses everybody (hangs up), or lets them wait for ever.
+// A TCP listener in place of a database. It either closes each connection or never responds.
 class NoDatabase {
  public:
   enum class Manner { kHangsUp, kHangs };
@@ -65,11 +65,11 @@ class NoDatabase {
   const int listener_;
   std::string conninfo_;
   std::atomic<int> calls_{0};
-  std::vector<int> waiting_;  // of the thread
+  std::vector<int> waiting_;  // Used only by the accepting thread.
   std::thread thread_;
 };
 
-TEST(Pool, ADatabaseThatRefusesIsNotAskedByEverybody) {
+TEST(Pool, CachesConnectErrorDuringPause) {
   const telemetry::CapturedLog log;
   const NoDatabase down(NoDatabase::Manner::kHangsUp);
   base::FakeClock clock;
@@ -83,12 +83,12 @@ TEST(Pool, ADatabaseThatRefusesIsNotAskedByEverybody) {
   EXPECT_EQ(down.calls(), 1);
   clock.advance(Pool::kConnectPauseMs);
   EXPECT_FALSE(ask().ok());
-  EXPECT_EQ(down.calls(), 2) << "after a pause it is asked again";
+  EXPECT_EQ(down.calls(), 2) << "the pool must reconnect after the pause";
   EXPECT_THAT(log.of("database_lost"),
               ElementsAre(HasSubstr("database_lost error=\"UNAVAILABLE: ")));
 }
 
-TEST(Pool, ADatabaseThatIsBackIsToldWithHowLongItWasAway) {
+TEST(Pool, LogsRecoveryWithDowntime) {
   if (!TestDatabase::available()) GTEST_SKIP() << TestDatabase::kSkipReason;
   const telemetry::CapturedLog log;
   const TestDatabase database(/*migrated=*/false);
@@ -104,10 +104,10 @@ TEST(Pool, ADatabaseThatIsBackIsToldWithHowLongItWasAway) {
   database.let_in(true);
   EXPECT_TRUE(ask());
   EXPECT_EQ(log.of("database_lost").size(), 1u);
-  EXPECT_THAT(log.of("database_back"), ElementsAre("database_back down_ms=7000"));
+  EXPECT_THAT(log.of("database_recovered"), ElementsAre("database_recovered down_ms=7000"));
 }
 
-// Until the probe's reason is (not) empty; false after ten seconds.
+// Waits until the probe's readiness equals `ready`. Returns false after ten seconds.
 bool becomes(const HealthProbe& probe, bool ready) {
   const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(10);
   while (probe.trouble().reason.empty() != ready) {
@@ -117,7 +117,7 @@ bool becomes(const HealthProbe& probe, bool ready) {
   return true;
 }
 
-TEST(Pool, WhoWaitsIsServedBeforeWhoAsksAgain) {
+TEST(Pool, ServesWaitersInFifoOrder) {
   if (!TestDatabase::available()) GTEST_SKIP() << TestDatabase::kSkipReason;
   TestDatabase& database = TestDatabase::shared();
   Pool pool({database.conninfo(), 1}, database.clock());
@@ -128,7 +128,7 @@ TEST(Pool, WhoWaitsIsServedBeforeWhoAsksAgain) {
     others.emplace_back([&pool, &database, &served, name] {
       const auto mine = pool.acquire(database.deadline());
       ASSERT_TRUE(mine.ok()) << mine.status();
-      served += name;  // the one connection guards it
+      served += name;  // Guarded by the pool's only connection.
     });
     while (pool.waiting() < others.size()) std::this_thread::yield();
   }
@@ -141,7 +141,7 @@ TEST(Pool, WhoWaitsIsServedBeforeWhoAsksAgain) {
   EXPECT_EQ(pool.lent(), 0u);
 }
 
-TEST(Pool, WhoWaitedInVainLeavesTheLine) {
+TEST(Pool, TimedOutWaiterLeavesQueue) {
   if (!TestDatabase::available()) GTEST_SKIP() << TestDatabase::kSkipReason;
   const telemetry::CapturedLog log;
   TestDatabase& database = TestDatabase::shared();
@@ -159,18 +159,18 @@ TEST(Pool, WhoWaitedInVainLeavesTheLine) {
       ElementsAre(MatchesRegex("pool_exhausted connections=1 waited_ms=[0-9]+ still_waiting=0")));
 }
 
-TEST(HealthProbe, ADatabaseThatHangsIsNotReady) {
+TEST(HealthProbe, HungDatabaseIsNotReady) {
   const NoDatabase hung(NoDatabase::Manner::kHangs);
   const base::SystemClock clock;
   Pool pool({hung.conninfo(), 2}, clock);
   const HealthProbe probe(pool, 5, 50);
   const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(10);
   while (hung.calls() < 3 && std::chrono::steady_clock::now() < end) std::this_thread::yield();
-  ASSERT_GE(hung.calls(), 3) << "it was asked, more than once";
+  ASSERT_GE(hung.calls(), 3) << "the probe must keep reconnecting";
   EXPECT_NE(probe.trouble().reason, "");
 }
 
-TEST(HealthProbe, APoolThatIsBusyIsReady) {
+TEST(HealthProbe, BusyPoolIsReady) {
   if (!TestDatabase::available()) GTEST_SKIP() << TestDatabase::kSkipReason;
   TestDatabase database(/*migrated=*/false);
   Pool pool({database.conninfo(), 2}, database.clock());
@@ -178,11 +178,11 @@ TEST(HealthProbe, APoolThatIsBusyIsReady) {
   ASSERT_TRUE(becomes(probe, true)) << probe.trouble().reason;
   const auto busy = pool.acquire(database.deadline());
   ASSERT_TRUE(busy.ok()) << busy.status();
-  EXPECT_EQ(pool.lent(), 2u) << "the probe keeps its own";
+  EXPECT_EQ(pool.lent(), 2u) << "the probe holds one connection";
   EXPECT_EQ(probe.trouble().reason, "");
 }
 
-TEST(HealthProbe, ASessionThatTheServerEndedIsReplaced) {
+TEST(HealthProbe, ReplacesConnectionClosedByServer) {
   if (!TestDatabase::available()) GTEST_SKIP() << TestDatabase::kSkipReason;
   TestDatabase database(/*migrated=*/false);
   Pool pool({database.conninfo(), 1}, database.clock());
@@ -198,9 +198,9 @@ TEST(HealthProbe, ASessionThatTheServerEndedIsReplaced) {
   EXPECT_TRUE(becomes(probe, true)) << probe.trouble().reason;
 }
 
-// It takes connections, as the kernel does for it, and says nothing: also not to who wants to
-// cancel.
-TEST(Pool, ADatabaseThatStandsStillHoldsNobodyUpForLonger) {
+// The kernel still accepts connections for a frozen server, but neither queries nor cancel requests
+// get a response.
+TEST(Pool, QueryOnFrozenDatabaseEndsSoonAfterDeadline) {
   if (!TestDatabase::available()) GTEST_SKIP() << TestDatabase::kSkipReason;
   const std::string& conninfo = TestDatabase::shared().conninfo();
   const std::filesystem::path socket = socket_of(conninfo);

@@ -55,7 +55,7 @@ class PostgresTest : public ::testing::Test {
 
 constexpr Statement kPut{"INSERT INTO shelf (id, title, cover, copies) VALUES ($1, $2, $3, $4)"};
 
-TEST_F(PostgresTest, ValuesComeBackAsTheyWereSent) {
+TEST_F(PostgresTest, ScalarValuesRoundTrip) {
   const std::string cover("\0\x01\xff'\\\n", 6);
   const std::string title = "L'Étranger \"1942\" {a,b} \\ 書";
   ASSERT_TRUE(connection_->query(kPut, {1, title, Bytes{cover}, 3}, deadline()).ok());
@@ -78,7 +78,7 @@ TEST_F(PostgresTest, ValuesComeBackAsTheyWereSent) {
   EXPECT_EQ(second.maybe_int64("copies"), std::nullopt);
 }
 
-TEST_F(PostgresTest, ArraysComeBackAsTheyWereSent) {
+TEST_F(PostgresTest, ArraysRoundTrip) {
   const std::vector<std::string> words = {"",           "NULL",        "a,b", "{}",
                                           "\"quoted\"", "back\\slash", "é"};
   const std::vector<int64_t> numbers = {INT64_MIN, -1, 0, INT64_MAX};
@@ -97,7 +97,7 @@ TEST_F(PostgresTest, ArraysComeBackAsTheyWereSent) {
   EXPECT_EQ(row.bytes("second"), std::string("\0'\\\"", 4));
 }
 
-TEST_F(PostgresTest, EveryErrorHasItsCodeAndNoValue) {
+TEST_F(PostgresTest, ErrorsMapToCodesAndOmitValues) {
   ASSERT_TRUE(connection_->query(kPut, {1, "Emma", std::nullopt, 1}, deadline()).ok());
 
   const auto twice = connection_->query(kPut, {1, "secret", std::nullopt, 1}, deadline()).status();
@@ -116,17 +116,17 @@ TEST_F(PostgresTest, EveryErrorHasItsCodeAndNoValue) {
   for (const auto& status : {twice, negative, shape, ours}) {
     EXPECT_THAT(base::str(status.message()), Not(HasSubstr("secret")));
   }
-  EXPECT_EQ(count(), 1);  // and the connection goes on
+  EXPECT_EQ(count(), 1);  // The connection is still usable.
 }
 
-TEST_F(PostgresTest, NobodyAtTheAddressIsUnavailable) {
+TEST_F(PostgresTest, UnreachableServerIsUnavailableAndPasswordIsHidden) {
   const auto nobody =
       Connection::open("host=/nowhere dbname=x password=hunter2", database_->clock(), in_ms(2'000));
   EXPECT_EQ(nobody.status().code(), absl::StatusCode::kUnavailable);
   EXPECT_THAT(base::str(nobody.status().message()), Not(HasSubstr("hunter2")));
 }
 
-TEST_F(PostgresTest, ABatchIsOneTransaction) {
+TEST_F(PostgresTest, BatchIsAtomic) {
   Batch batch(*connection_);
   for (int id = 1; id <= 500; ++id)
     batch.add(kPut, {id, std::string(2'000, 'x'), std::nullopt, id});
@@ -146,8 +146,8 @@ TEST_F(PostgresTest, ABatchIsOneTransaction) {
   EXPECT_EQ(count(), 500);
 }
 
-TEST_F(PostgresTest, ABatchMayAskMoreThanTheSocketHolds) {
-  // 200 answers of 100 kB while 20 MB of parameters are still being sent.
+TEST_F(PostgresTest, BatchMayExceedSocketBuffers) {
+  // 200 results of 100 kB arrive while 20 MB of parameters are still being sent.
   const std::string big(100'000, 'y');
   Batch batch(*connection_);
   for (int i = 0; i < 200; ++i) batch.add({"SELECT $1::text AS echo"}, {big});
@@ -156,7 +156,7 @@ TEST_F(PostgresTest, ABatchMayAskMoreThanTheSocketHolds) {
   for (const Result& result : *results) EXPECT_EQ(result[0].raw("echo").size(), big.size());
 }
 
-TEST_F(PostgresTest, ATransactionThatIsNotCommittedNeverWas) {
+TEST_F(PostgresTest, UncommittedTransactionRollsBack) {
   {
     auto transaction = Transaction::begin(*connection_, deadline());
     ASSERT_TRUE(transaction.ok());
@@ -172,7 +172,7 @@ TEST_F(PostgresTest, ATransactionThatIsNotCommittedNeverWas) {
   EXPECT_EQ(count(), 1);
 }
 
-TEST_F(PostgresTest, ACommitAfterAFailedStatementIsNotASuccess) {
+TEST_F(PostgresTest, CommitAfterFailedStatementReturnsAborted) {
   auto transaction = Transaction::begin(*connection_, deadline());
   ASSERT_TRUE(transaction.ok());
   ASSERT_TRUE(transaction->query(kPut, {1, "a", std::nullopt, 1}).ok());
@@ -180,14 +180,14 @@ TEST_F(PostgresTest, ACommitAfterAFailedStatementIsNotASuccess) {
   EXPECT_EQ(transaction->commit().code(), absl::StatusCode::kAborted);
 }
 
-TEST_F(PostgresTest, AStatementEndsAtItsDeadlineAndTheConnectionGoesOn) {
+TEST_F(PostgresTest, StatementTimesOutAndConnectionStaysUsable) {
   const auto late = connection_->query({"SELECT pg_sleep(30)"}, {}, in_ms(50)).status();
   EXPECT_EQ(late.code(), absl::StatusCode::kDeadlineExceeded);
   EXPECT_FALSE(connection_->broken());
   EXPECT_EQ(count(), 0);
 }
 
-TEST_F(PostgresTest, ALockHeldByAnotherEndsAtTheDeadline) {
+TEST_F(PostgresTest, LockWaitEndsAtDeadline) {
   ASSERT_TRUE(connection_->query(kPut, {1, "a", std::nullopt, 1}, deadline()).ok());
   auto holder = Transaction::begin(*connection_, deadline());
   ASSERT_TRUE(holder.ok());
@@ -200,7 +200,7 @@ TEST_F(PostgresTest, ALockHeldByAnotherEndsAtTheDeadline) {
   EXPECT_EQ(late.code(), absl::StatusCode::kDeadlineExceeded);
 }
 
-TEST_F(PostgresTest, WhoStandsStillInATransactionLosesItsLocks) {
+TEST_F(PostgresTest, IdleTransactionLosesItsLocks) {
   ASSERT_TRUE(connection_->query(kPut, {1, "a", std::nullopt, 1}, deadline()).ok());
   auto frozen = Transaction::begin(*connection_, deadline());
   ASSERT_TRUE(frozen.ok());
@@ -213,7 +213,7 @@ TEST_F(PostgresTest, WhoStandsStillInATransactionLosesItsLocks) {
   EXPECT_FALSE(frozen->commit().ok());
 }
 
-TEST_F(PostgresTest, ADeadlockIsAbortedAndTriedAgain) {
+TEST_F(PostgresTest, DeadlockedTransactionIsRetried) {
   run("INSERT INTO shelf (id, copies) VALUES (1, 0), (2, 0)");
   std::latch both_hold(2);
   std::atomic<int> tries{0};
@@ -239,7 +239,7 @@ TEST_F(PostgresTest, ADeadlockIsAbortedAndTriedAgain) {
   EXPECT_EQ((*sum)[0].int64("n"), 4);
 }
 
-TEST_F(PostgresTest, ThePoolLendsSoManyAndReplacesTheBroken) {
+TEST_F(PostgresTest, PoolLimitsConnectionsAndReplacesBrokenOnes) {
   Pool pool({database_->conninfo(), 2}, database_->clock());
   {
     auto first = pool.acquire(deadline());
@@ -248,7 +248,7 @@ TEST_F(PostgresTest, ThePoolLendsSoManyAndReplacesTheBroken) {
     EXPECT_EQ(pool.acquire(in_ms(20)).status().code(), absl::StatusCode::kDeadlineExceeded);
     EXPECT_EQ(pool.lent(), 2u);
   }
-  // The server ends the idle sessions, as a restart does.
+  // Terminate the idle sessions, as a server restart would.
   run("SELECT count(pg_terminate_backend(pid, 5000)) FROM pg_stat_activity"
       " WHERE datname = current_database() AND pid <> pg_backend_pid()");
   for (int i = 0; i < 3; ++i) {
@@ -257,7 +257,7 @@ TEST_F(PostgresTest, ThePoolLendsSoManyAndReplacesTheBroken) {
   }
 }
 
-TEST_F(PostgresTest, ASessionLostInTheMiddleIsUnavailableThenReplaced) {
+TEST_F(PostgresTest, ConnectionLostDuringQueryIsUnavailableAndReplaced) {
   Pool pool({database_->conninfo(), 1}, database_->clock());
   {
     auto lease = pool.acquire(deadline());
@@ -270,7 +270,7 @@ TEST_F(PostgresTest, ASessionLostInTheMiddleIsUnavailableThenReplaced) {
   EXPECT_TRUE(pool.query({"SELECT 1"}, {}, deadline()).ok());
 }
 
-TEST_F(PostgresTest, AWaiterGetsTheConnectionThatComesBack) {
+TEST_F(PostgresTest, WaiterReceivesReleasedConnection) {
   Pool pool({database_->conninfo(), 1}, database_->clock());
   auto lease = std::make_unique<absl::StatusOr<Lease>>(pool.acquire(deadline()));
   absl::Status waited = absl::UnknownError("never ran");
@@ -280,7 +280,7 @@ TEST_F(PostgresTest, AWaiterGetsTheConnectionThatComesBack) {
   EXPECT_TRUE(waited.ok()) << waited;
 }
 
-TEST_F(PostgresTest, AListenerHearsWhatIsCommittedAndCanBeInterrupted) {
+TEST_F(PostgresTest, ListenerReceivesNotificationAndCanBeInterrupted) {
   auto listener = Listener::open(database_->conninfo(), {"orders"}, database_->clock(), deadline());
   ASSERT_TRUE(listener.ok()) << listener.status();
   EXPECT_EQ(*(*listener)->wait(in_ms(0)), std::nullopt);
@@ -295,7 +295,7 @@ TEST_F(PostgresTest, AListenerHearsWhatIsCommittedAndCanBeInterrupted) {
   other.join();
 }
 
-TEST_F(PostgresTest, AListenerTakesAllThatHasArrivedForOne) {
+TEST_F(PostgresTest, WaitForAnyDrainsPendingNotifications) {
   auto listener = Listener::open(database_->conninfo(), {"orders"}, database_->clock(), deadline());
   ASSERT_TRUE(listener.ok()) << listener.status();
   EXPECT_EQ(*(*listener)->wait_for_any(in_ms(0)), false);
@@ -304,7 +304,7 @@ TEST_F(PostgresTest, AListenerTakesAllThatHasArrivedForOne) {
   EXPECT_EQ(*(*listener)->wait(in_ms(0)), std::nullopt);
 }
 
-TEST_F(PostgresTest, AListenerThatIsLostAndReplacedIsTold) {
+TEST_F(PostgresTest, ListenerLogsLossAndRecovery) {
   const telemetry::CapturedLog log;
   const auto listen = [&] {
     auto listener =
@@ -318,16 +318,16 @@ TEST_F(PostgresTest, AListenerThatIsLostAndReplacedIsTold) {
   EXPECT_EQ(listener->wait(deadline()).status().code(), absl::StatusCode::kUnavailable);
   listener = listen();
   EXPECT_THAT(log.of("listener_lost"), ElementsAre(HasSubstr("channel=orders error=")));
-  EXPECT_THAT(log.of("listener_back"), ElementsAre(HasSubstr("channel=orders down_ms=")));
+  EXPECT_THAT(log.of("listener_recovered"), ElementsAre(HasSubstr("channel=orders down_ms=")));
 }
 
-TEST_F(PostgresTest, ASlowStatementIsToldByItsTextAndWithoutItsValues) {
+TEST_F(PostgresTest, SlowStatementIsLoggedWithoutParameters) {
   const telemetry::CapturedLog log;
   ASSERT_TRUE(
       connection_->query({"SELECT pg_sleep($1),\n  $2::text"}, {0.5, "Rosa"}, deadline()).ok());
   EXPECT_THAT(log.of("statement_slow"),
               ElementsAre(MatchesRegex(
-                  "statement_slow ms=[0-9]+ statement=\"SELECT pg_sleep\\(\\$1\\), \\$2::text\"")));
+                  "statement_slow duration_ms=[0-9]+ statement=\"SELECT pg_sleep\\(\\$1\\), \\$2::text\"")));
 }
 
 class MigrateTest : public PostgresTest {
@@ -349,7 +349,7 @@ class MigrateTest : public PostgresTest {
   absl::StatusOr<MigrationReport> migrate_now() {
     return migrate(*connection_, folder_, deadline());
   }
-  // Fails with a sentence that has `words` in it.
+  // Expects migration to fail with a message that contains `words`.
   void expect_refused(const std::string& words) {
     const auto report = migrate_now();
     EXPECT_EQ(report.status().code(), absl::StatusCode::kFailedPrecondition) << report.status();
@@ -374,7 +374,7 @@ TEST_F(MigrateTest, AppliesNewFilesOnce) {
   EXPECT_TRUE(migrate_now()->applied.empty());
 }
 
-TEST_F(MigrateTest, AFileThatFailsLeavesNothingOfItself) {
+TEST_F(MigrateTest, FailedFileRollsBackCompletely) {
   write("0001_a.sql", "CREATE TABLE a (x int);");
   write("0002_b.sql", "INSERT INTO a VALUES (2); INSERT INTO a VALUES ('two');");
   EXPECT_FALSE(migrate_now().ok());
@@ -385,7 +385,7 @@ TEST_F(MigrateTest, AFileThatFailsLeavesNothingOfItself) {
   EXPECT_TRUE(migrate_now().ok());
 }
 
-TEST_F(MigrateTest, HistoryIsNotRewritten) {
+TEST_F(MigrateTest, RejectsChangedMissingOrMisnumberedFiles) {
   write("0001_a.sql", "CREATE TABLE a (x int);");
   write("0003_c.sql", "CREATE TABLE c (x int);");
   ASSERT_TRUE(migrate_now().ok());
@@ -400,10 +400,10 @@ TEST_F(MigrateTest, HistoryIsNotRewritten) {
   expect_refused("0003_c.sql, which this program does not know");
   write("0003_c.sql", "CREATE TABLE c (x int);");
   write("0003_d.sql", "");
-  expect_refused("have one number");
+  expect_refused("have the same number");
 }
 
-TEST_F(MigrateTest, TwoAtOnceDoItOnce) {
+TEST_F(MigrateTest, ConcurrentRunsApplyFileOnce) {
   write("0001_a.sql", "CREATE TABLE a (x int); SELECT pg_sleep(0.05);");
   const auto other = open();
   absl::StatusOr<MigrationReport> theirs = absl::UnknownError("never ran");
@@ -415,7 +415,7 @@ TEST_F(MigrateTest, TwoAtOnceDoItOnce) {
   EXPECT_EQ(ours->applied.size() + theirs->applied.size(), 1u);
 }
 
-TEST(ParseArray, DamageIsNotAnArray) {
+TEST(ParseArray, RejectsMalformedInput) {
   for (const char* text :
        {"", "{", "}", "{a", "{\"a}", "{\"a\"b}", "{a,}", "{,a}", "{NULL}", "{{1},{2}}", "{\"\\"}) {
     EXPECT_EQ(parse_array(text), std::nullopt) << text;
@@ -423,7 +423,7 @@ TEST(ParseArray, DamageIsNotAnArray) {
   EXPECT_THAT(*parse_array("{1,\"a \\\"b\\\"\",\"\"}"), ElementsAre("1", "a \"b\"", ""));
 }
 
-TEST(WithDatabase, KeepsEverythingButTheName) {
+TEST(WithDatabase, ReplacesOnlyDatabaseName) {
   EXPECT_EQ(with_database("postgresql://joe@db.example:5433/old?sslmode=require", "new"),
             "dbname='new' user='joe' host='db.example' port='5433' sslmode='require'");
 }

@@ -25,7 +25,7 @@ int hex_digit(char c) {
   return -1;
 }
 
-// bytea_output = hex: \x0a0b…
+// Decodes bytea in hex output format: \x0a0b…
 std::string to_bytes(std::string_view text, std::string_view column) {
   BOOKSTORE_CHECK(text.size() >= 2 && text.substr(0, 2) == "\\x" && text.size() % 2 == 0,
                   "not a bytea: column ", base::absl_view(column));

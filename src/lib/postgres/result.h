@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-// libpq's own type; this header stands without libpq-fe.h.
+// Forward declaration, so that users of this header do not need libpq-fe.h.
 extern "C" {
 struct pg_result;
 }
@@ -18,8 +18,9 @@ namespace bookstore::postgres {
 
 class Result;
 
-// One row of a Result, by column name. Must not outlive its Result. An unknown column, a NULL read
-// as a value, or text that is not of the asked type is a mistake in our SQL: a failed CHECK.
+// One row of a Result, accessed by column name. Must not outlive the Result. An unknown column, a
+// value of the wrong type, or a NULL read by other than maybe_*() or raw() is a bug in the SQL and
+// fails a CHECK.
 class Row {
  public:
   bool is_null(std::string_view column) const;
@@ -35,7 +36,7 @@ class Row {
   std::optional<double> maybe_real(std::string_view column) const;
   std::optional<std::string> maybe_text(std::string_view column) const;
   std::optional<std::string> maybe_bytes(std::string_view column) const;
-  // The server's text form of any type, without a copy; empty for NULL.
+  // Returns the server's text form of any type without copying it; empty for NULL.
   std::string_view raw(std::string_view column) const;
 
  private:
@@ -47,16 +48,16 @@ class Row {
   int row_;
 };
 
-// What one statement answered. Move-only; owns its rows; immutable, so any thread may read it.
+// The rows returned by one statement. Move-only. Immutable, so concurrent reads are safe.
 class Result {
  public:
-  Result() = default;  // no rows, nothing affected
-  // Takes ownership of a PGresult; for this folder.
+  Result() = default;  // No rows returned or affected.
+  // Takes ownership of `result`. Internal to postgres.
   explicit Result(pg_result* result);
 
   size_t rows() const;
   bool empty() const { return rows() == 0; }
-  // Rows changed by INSERT, UPDATE, DELETE; rows answered by SELECT.
+  // Returns the number of rows changed by INSERT, UPDATE or DELETE, or returned by SELECT.
   int64_t affected() const;
   Row operator[](size_t row) const;
 
@@ -85,8 +86,8 @@ class Result {
   std::unique_ptr<pg_result, Clear> result_;
 };
 
-// PostgreSQL's array text form, one dimension: {1,2} or {"a b",NULL}. Empty on other text or a
-// NULL element.
+// Parses the text form of a one-dimensional PostgreSQL array, such as {1,2} or {"a b",c}. Returns
+// empty if the text is malformed or has a NULL element.
 std::optional<std::vector<std::string>> parse_array(std::string_view text);
 
 }  // namespace bookstore::postgres

@@ -1,5 +1,5 @@
-// What connections, pool, listener and probe make of two real servers, one of which is the other's
-// synchronous standby. `./bookstore test --suite failover`.
+// Tests Connection, Pool, Listener and HealthProbe against a real primary and its synchronous
+// standby. Run with `./bookstore test --suite failover`.
 #include <functional>
 #include <thread>
 
@@ -45,7 +45,7 @@ class StandbyTest : public ::testing::Test {
     EXPECT_TRUE(rows.ok()) << rows.status();
     return (*rows)[0].int64("sold");
   }
-  // The port of the server that a new session leads to; the reason where there is none.
+  // Returns the port of the server that a new connection reaches, or the error message.
   std::string leads_to() {
     auto connection = Connection::open(servers_.conninfo(), servers_.clock(), in_ms(5'000));
     if (!connection.ok()) return std::string(connection.status().message());
@@ -66,8 +66,8 @@ class StandbyTest : public ::testing::Test {
   TwoServers servers_;
 };
 
-// PostgreSQL answers each of them with success, and with a warning beside it.
-TEST_F(StandbyTest, ACommitThatWaitedInVainForTheStandbyIsUnknown) {
+// PostgreSQL reports success for each of these commits and only adds a warning.
+TEST_F(StandbyTest, CommitNotConfirmedByStandbyHasUnknownOutcome) {
   using Way = std::function<absl::Status(Connection&, base::Deadline)>;
   const std::vector<std::pair<const char*, Way>> ways = {
       {"a statement",
@@ -90,7 +90,8 @@ TEST_F(StandbyTest, ACommitThatWaitedInVainForTheStandbyIsUnknown) {
                       auto by) { return connection.run("INSERT INTO sold VALUES (5)", by); }},
       {"COPY", [](Connection& connection,
                   auto by) { return connection.copy_in("COPY sold FROM STDIN", "6\n", by); }},
-      // Participants answer a repeated question by what they have: the lock makes them sure of it.
+      // Participants reply to a repeated request from stored state. The row lock makes that read
+      // wait for replication.
       {"a row that is locked and read", [](Connection& connection, auto by) {
          return connection.query({"SELECT FROM sold WHERE book = 1 FOR SHARE"}, {}, by).status();
        }}};
@@ -103,7 +104,7 @@ TEST_F(StandbyTest, ACommitThatWaitedInVainForTheStandbyIsUnknown) {
     EXPECT_THAT(std::string(status.message()), HasSubstr("no synchronous standby")) << name;
     EXPECT_TRUE(connection->broken()) << name;
   }
-  EXPECT_EQ(sold(), 6) << "this server has them all; whether they last is another question";
+  EXPECT_EQ(sold(), 6) << "the primary has all rows, although they are not replicated";
   EXPECT_THAT(log.of("commit_not_replicated"), SizeIs(1));
   servers_.freeze(kSecond, false);
   for (const auto& [name, way] : ways) {
@@ -112,7 +113,7 @@ TEST_F(StandbyTest, ACommitThatWaitedInVainForTheStandbyIsUnknown) {
   }
 }
 
-TEST_F(StandbyTest, TheProbeSaysWhyThereIsOneServerAlone) {
+TEST_F(StandbyTest, StandbyCheckReportsWhyReplicationIsMissing) {
   Pool pool({servers_.conninfo(), 2}, servers_.clock());
   const auto trouble = [&] { return *why_no_standby(**pool.acquire(in_ms(5'000)), in_ms(5'000)); };
   const auto reason = [&] { return trouble().reason; };
@@ -137,7 +138,7 @@ TEST_F(StandbyTest, TheProbeSaysWhyThereIsOneServerAlone) {
   EXPECT_EQ(trouble().code, kOneServer);
 }
 
-TEST_F(StandbyTest, WhoNamesOneServerIsNotReadyWhileItWaitsForAnother) {
+TEST_F(StandbyTest, SingleHostProbeIsNotReadyWhileCommitsBlock) {
   ASSERT_TRUE(servers_.run(kFirst, "CREATE ROLE clerk LOGIN").ok());
   std::string as_clerk = servers_.conninfo(kFirst);
   as_clerk.replace(as_clerk.find("//postgres"), 10, "//clerk");
@@ -152,37 +153,37 @@ TEST_F(StandbyTest, WhoNamesOneServerIsNotReadyWhileItWaitsForAnother) {
   EXPECT_EQ(reason_once(probe, /*ready=*/true), "");
 }
 
-TEST_F(StandbyTest, AStandbyThatFallsSilentIsMissedLongBeforeItsConnectionEnds) {
+TEST_F(StandbyTest, ProbeDetectsFrozenStandbyBeforeItDisconnects) {
   Pool pool({servers_.conninfo(), 2}, servers_.clock());
   const HealthProbe probe(pool, /*interval_ms=*/10);
   EXPECT_EQ(reason_once(probe, /*ready=*/true), "");
   servers_.freeze(kSecond, true);
   EXPECT_FALSE(open()->query(kSell, {1}, in_ms(300)).ok());
-  EXPECT_THAT(reason_once(probe, /*ready=*/false), HasSubstr("the standby confirms nothing"));
+  EXPECT_THAT(reason_once(probe, /*ready=*/false), HasSubstr("no responsive standby"));
   servers_.freeze(kSecond, false);
   EXPECT_EQ(reason_once(probe, /*ready=*/true), "");
 }
 
-TEST_F(StandbyTest, AStandbyThatNobodyHasPromotedIsNamedAsThat) {
+TEST_F(StandbyTest, ConnectErrorMentionsUnpromotedStandby) {
   EXPECT_THAT(open()->server(), ::testing::EndsWith(":" + port_of(kFirst)));
   ASSERT_TRUE(servers_.kill(kFirst).ok());
-  EXPECT_THAT(leads_to(), HasSubstr("only a standby answers"));
+  EXPECT_THAT(leads_to(), HasSubstr("only a standby is reachable"));
   ASSERT_TRUE(servers_.kill(kSecond).ok());
   EXPECT_THAT(leads_to(), ::testing::Not(HasSubstr("promote")));
 }
 
-TEST_F(StandbyTest, SessionsWithAServerThatWritesNoMoreAreThrownAway) {
+TEST_F(StandbyTest, PoolDiscardsConnectionsToReadOnlyServer) {
   ASSERT_TRUE(servers_.wait_for_standby(kFirst, false).ok());
   Pool pool({servers_.conninfo(), 3}, servers_.clock());
   {
     const auto one = pool.acquire(servers_.deadline()), another = pool.acquire(servers_.deadline());
     ASSERT_TRUE(one.ok() && another.ok());
   }
-  // As a tool does that guards the disk, or that prepares a failover.
+  // Make the server read-only, as a disk-space guard or a failover tool would.
   ASSERT_TRUE(servers_.set(kFirst, "default_transaction_read_only", "on").ok());
   absl::Status sold;
   while ((sold = pool.query(kSell, {1}, servers_.deadline()).status()).ok()) {
-    std::this_thread::yield();  // the server has not read its configuration yet
+    std::this_thread::yield();  // The server has not reloaded its configuration yet.
   }
   EXPECT_EQ(sold.code(), absl::StatusCode::kUnavailable) << sold;
   ASSERT_TRUE(servers_.promote(kSecond).ok());
@@ -194,7 +195,7 @@ TEST_F(StandbyTest, SessionsWithAServerThatWritesNoMoreAreThrownAway) {
             port_of(kSecond));
 }
 
-TEST_F(StandbyTest, SessionsFollowTheServerThatSells) {
+TEST_F(StandbyTest, ConnectionsFollowPromotedServer) {
   Pool pool({servers_.conninfo(), 2}, servers_.clock());
   auto listener =
       Listener::open(servers_.conninfo(), {"orders"}, servers_.clock(), servers_.deadline());
@@ -202,17 +203,17 @@ TEST_F(StandbyTest, SessionsFollowTheServerThatSells) {
   ASSERT_TRUE(pool.query(kSell, {1}, servers_.deadline()).ok());
   EXPECT_EQ(leads_to(), port_of(kFirst));
 
-  // It stands still: its kernel goes on taking connections for it.
+  // Freeze the primary. Its kernel still accepts connections.
   servers_.freeze(kFirst, true);
   ASSERT_TRUE(servers_.promote(kSecond).ok());
   EXPECT_EQ(leads_to(), port_of(kSecond));
   EXPECT_EQ(pool.query(kSell, {2}, in_ms(200)).status().code(),
             absl::StatusCode::kDeadlineExceeded);
-  EXPECT_TRUE(pool.query(kSell, {3}, in_ms(2'000)).ok()) << "one deadline finds it out for all";
-  // Which asks when it has heard nothing for a while.
+  EXPECT_TRUE(pool.query(kSell, {3}, in_ms(2'000)).ok()) << "one timeout must reset the whole pool";
+  // The listener detects the failure with its next ping.
   EXPECT_EQ((*listener)->wait(servers_.deadline()).status().code(), absl::StatusCode::kUnavailable);
 
-  // It comes back and does not know that it was replaced.
+  // The former primary restarts and still accepts writes.
   servers_.freeze(kFirst, false);
   ASSERT_TRUE(servers_.kill(kFirst).ok());
   ASSERT_TRUE(servers_.start_again(kFirst).ok());

@@ -6,7 +6,7 @@ namespace bookstore::postgres {
 namespace {
 
 constexpr size_t kBeginningMax = 100;
-constexpr base::DurationMs kSlowEveryMs = 5'000;  // a line a statement
+constexpr base::DurationMs kSlowEveryMs = 5'000;  // Log throttle, per statement.
 
 }  // namespace
 
@@ -25,9 +25,9 @@ void StatementWatch::tell() const {
   const std::string statement = beginning_of(sql_);
   telemetry::Throttle("statement_slow", statement, kSlowEveryMs)
       .log(telemetry::Level::kWarning,
-           {{"ms", std::to_string(clock_.steady_ms() - started_ms_)},
+           {{"duration_ms", std::to_string(clock_.steady_ms() - started_ms_)},
             {"statement", statement},
-            {"and_others", statements_ > 1 ? std::to_string(statements_ - 1) : ""}});
+            {"other_statements", statements_ > 1 ? std::to_string(statements_ - 1) : ""}});
 }
 
 }  // namespace bookstore::postgres

@@ -10,8 +10,8 @@ namespace bookstore::postgres {
 
 inline constexpr base::DurationMs kSlowMs = 500;
 
-// Lives as long as one round trip and tells the log when that was long, however it ended. Names the
-// first statement by its text, which is a constant of ours; values are never told.
+// Scoped timer for one database round trip. Logs `statement_slow` on destruction if it took at
+// least kSlowMs, whether or not it succeeded. Logs the start of `sql`, but never parameter values.
 class StatementWatch {
  public:
   StatementWatch(const base::Clock& clock, std::string_view sql, size_t statements)
@@ -31,7 +31,7 @@ class StatementWatch {
   const base::SteadyMs started_ms_;
 };
 
-// The first words of a statement, on one line.
+// Returns the first 100 bytes of `sql`, with whitespace collapsed.
 std::string beginning_of(std::string_view sql);
 
 }  // namespace bookstore::postgres

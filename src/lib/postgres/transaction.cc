@@ -39,8 +39,7 @@ absl::StatusOr<Transaction> Transaction::begin(Connection& connection, base::Dea
   const base::DurationMs left_ms =
       std::min(deadline.remaining_ms(connection.clock()), kServerTimeoutMs);
   if (left_ms == 0) return absl::DeadlineExceededError("database: no time left to begin");
-  // A row lock that another transaction keeps must end by our deadline even if our cancel
-  // request never arrives.
+  // The server-side timeout ends a lock wait at the deadline even if the cancel request is lost.
   std::vector<Connection::Item> opening = {{begin_sql(options.isolation), {}},
                                            {kTimeout, {std::to_string(left_ms)}}};
   if (options.durability == Durability::kRelaxed) opening.push_back({kRelaxed.sql, {}});
@@ -51,7 +50,8 @@ absl::StatusOr<Transaction> Transaction::begin(Connection& connection, base::Dea
 Transaction::~Transaction() {
   if (connection_ == nullptr || connection_->drop_opening() || connection_->broken()) return;
   const auto rollback_by = base::Deadline::after(connection_->clock(), kRollbackMs);
-  connection_->run("ROLLBACK", rollback_by).IgnoreError();  // if it fails the connection is broken
+  // A failure marks the connection as broken.
+  connection_->run("ROLLBACK", rollback_by).IgnoreError();
 }
 
 absl::StatusOr<Result> Transaction::query(const Statement& statement, std::vector<Param> params) {
@@ -65,7 +65,7 @@ absl::Status Transaction::commit() {
     return absl::AbortedError("database: a statement of the transaction failed");
   }
   Connection& connection = *std::exchange(connection_, nullptr);
-  if (connection.drop_opening()) return absl::OkStatus();  // nothing was done
+  if (connection.drop_opening()) return absl::OkStatus();  // No statement was sent.
   return connection.run("COMMIT", deadline_);
 }
 

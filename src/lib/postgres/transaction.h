@@ -11,16 +11,17 @@
 namespace bookstore::postgres {
 
 enum class Isolation { kReadCommitted, kRepeatableRead, kSerializable };
-// kRelaxed is synchronous_commit off: after a crash of the server the last commits may be missing.
+// kRelaxed turns synchronous_commit off, so a server crash may lose the most recent commits.
 enum class Durability { kDurable, kRelaxed };
 
-// As the first statement of a Batch: its commit does not wait for the disk. A later one that does
-// makes it durable as well, for it is behind it in the same log.
+// As the first statement of a Batch, makes its commit return without waiting for the WAL flush. Any
+// later durable commit makes it durable too, because the WAL is flushed in order.
 inline constexpr Statement kRelaxed{"SELECT set_config('synchronous_commit', 'off', true)"};
 
-// BEGIN … COMMIT on one connection, all under one deadline, which the server knows too. It begins
-// with its first statement. The destructor of one that was not committed rolls back; a failed
-// statement leaves only rollback. Same thread as the connection, which must outlive it.
+// A transaction on one connection, under a single deadline that is also set as the server's
+// statement_timeout. BEGIN is sent with the first statement. The destructor rolls back unless the
+// transaction was committed, and after a failed statement it can only roll back. The connection
+// must outlive it. Not thread-safe.
 class Transaction {
  public:
   struct Options {
@@ -37,10 +38,10 @@ class Transaction {
 
   absl::StatusOr<Result> query(const Statement& statement, std::vector<Param> params = {});
   Batch batch() { return Batch(*connection_); }
-  // ABORTED when the server turned it into a rollback. UNAVAILABLE or DEADLINE_EXCEEDED: nobody
-  // knows; the caller's work must be idempotent.
+  // Returns ABORTED if the transaction can only roll back. After UNAVAILABLE or DEADLINE_EXCEEDED
+  // the outcome is unknown, so the caller's work must be idempotent.
   absl::Status commit();
-  // The last statements and the commit in one round trip. An error of a statement: nothing is done.
+  // Runs `last` and commits in one round trip. If a statement fails, nothing is committed.
   absl::StatusOr<std::vector<Result>> commit(Batch last);
   bool ended() const { return connection_ == nullptr; }
   base::Deadline deadline() const { return deadline_; }
@@ -49,7 +50,7 @@ class Transaction {
   Transaction(Connection& connection, base::Deadline deadline)
       : connection_(&connection), deadline_(deadline) {}
 
-  Connection* connection_;  // null once committed or moved from
+  Connection* connection_;  // Null once committed or moved from.
   base::Deadline deadline_;
 };
 

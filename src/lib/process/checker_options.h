@@ -9,13 +9,16 @@
 
 namespace bookstore::process {
 
-// The options of a process that checks orders and keeps a ledger of them. Outlives the parse.
+// Command-line options shared by the checkers (verification, fraud and suggestions), which keep
+// per-order state until clean-up. Must outlive option parsing. Not thread-safe.
 class CheckerOptions {
  public:
-  // Declares them; `host` is the name in vector clocks where there is one such process.
+  // Declares the options on `process`. `host` is the default host name in vector clocks; each of
+  // several instances overrides it with --clock-host.
   CheckerOptions(Process& process, std::string host);
 
-  // Process::parse() of all options, and what holds of these.
+  // Calls Process::parse() and validates these options. Returns an exit code if the process must
+  // exit.
   std::optional<int> parse();
   causality::Ledger::Config ledger() const;
   size_t orders_max() const { return static_cast<size_t>(orders_max_); }

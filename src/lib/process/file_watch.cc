@@ -11,7 +11,7 @@ namespace {
 constexpr base::DurationMs kFilePollMs = 200;
 
 using Paths = std::vector<std::filesystem::path>;
-using Contents = std::vector<std::string>;  // empty where a file cannot be read
+using Contents = std::vector<std::string>;  // an empty string for an unreadable file
 
 Contents contents_of(const Paths& files) {
   Contents contents;

@@ -8,12 +8,12 @@
 
 namespace bookstore::process {
 
-// Tells within half a second when one of some small files says something else, is gone or is back.
-// It reads them again and again: the kernel's notifications miss what changes behind a symbolic
-// link (a Kubernetes ConfigMap) or at another machine. Owns its thread.
+// Detects within half a second that one of a few small files was changed, deleted or recreated.
+// Used to reload configuration files. It polls the contents on its own thread, because inotify
+// misses changes behind a symbolic link (a Kubernetes ConfigMap) or on another host.
 class FileWatch {
  public:
-  // `changed` runs on the watch's thread, once for several writes in a row. Empty paths are none.
+  // Calls `changed` on the polling thread, once per burst of writes. Ignores empty paths.
   FileWatch(std::vector<std::filesystem::path> files, std::function<void()> changed);
 
  private:

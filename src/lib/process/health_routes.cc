@@ -28,7 +28,7 @@ http::Response readiness_response(const Readiness::Report& report) {
 
 void add_health_routes(http::Router& router, const Readiness& readiness,
                        telemetry::Registry& metrics) {
-  metrics.export_level("bookstore_ready", "1 while /readyz says yes.", {},
+  metrics.export_level("bookstore_ready", "1 if the process is ready (/readyz returns 200), else 0.", {},
                        [&readiness] { return readiness.report().ready ? 1.0 : 0.0; });
   router.add("GET", "/healthz", [](const std::shared_ptr<http::Exchange>& exchange) {
     json::Object body;

@@ -6,8 +6,8 @@
 
 namespace bookstore::process {
 
-// GET /healthz (the process answers), /readyz (200, or 503 with the reasons), /metrics. Both
-// outlive the router's server.
+// Registers GET /healthz (liveness), /readyz (200, or 503 with the failing checks) and /metrics,
+// and exports the gauge bookstore_ready. `readiness` and `metrics` must outlive the server.
 void add_health_routes(http::Router& router, const Readiness& readiness,
                        telemetry::Registry& metrics);
 

@@ -11,7 +11,7 @@ namespace {
 
 constexpr int kExitWrongOption = 2;
 
-// BOOKSTORE_KEY_FILE of "key-file".
+// Maps "key-file" to "BOOKSTORE_KEY_FILE".
 std::string environment_name(const std::string& name) {
   std::string result = "BOOKSTORE_";
   for (const char c : name) {
@@ -31,7 +31,7 @@ std::vector<std::string> split_list(const std::string& text) {
   }
 }
 
-// A name with this before it stands for all its addresses.
+// With this prefix, a host name stands for all addresses that it resolves to.
 constexpr std::string_view kDns = "dns:///";
 
 std::string address_error(const std::string& text) {
@@ -39,12 +39,12 @@ std::string address_error(const std::string& text) {
   return "'" + text + "' is not HOST:PORT";
 }
 
-// A validator that has no name of its own in --help.
+// Returns a validator that has no description in --help.
 CLI::Validator check(std::function<std::string(const std::string&)> error_of) {
   return CLI::Validator([error_of](std::string& text) { return error_of(text); }, "");
 }
 
-// A connection string in either of its forms, postgresql://user:secret@host or key=value.
+// Matches both forms of a connection string: postgresql://user:secret@host and key=value.
 bool may_hold_a_secret(const std::string& value) {
   return value.find_first_of("@=") != std::string::npos;
 }
@@ -66,7 +66,7 @@ std::optional<base::DurationMs> parse_duration(const std::string& text) {
 
 Options::Options(const std::string& name, const std::string& purpose)
     : name_(name), app_(std::make_unique<CLI::App>(purpose, name)) {
-  app_->set_config("--config", "", "File of options (TOML or INI)");
+  app_->set_config("--config", "", "Configuration file (TOML or INI)");
   app_->allow_config_extras(CLI::config_extras_mode::error);
   app_->set_version_flag("--version", name + " " + version());
   app_->get_formatter()->column_width(36);

@@ -15,7 +15,9 @@ class App;
 
 namespace bookstore::process {
 
-// The options of one process: flags, environment and file from one declaration.
+// Option parser of a service, built on CLI11 and used by Process. One declaration defines a flag,
+// an environment variable and a configuration file key. Each `value` holds the default, receives
+// the parsed value and must outlive this object. Not thread-safe.
 class Options {
  public:
   Options(const std::string& name, const std::string& purpose);
@@ -39,23 +41,24 @@ class Options {
     std::string option;
     std::string value;  // HOST:PORT
   };
-  // After parse(): whom the lists of addresses name, all of them processes that will be called.
+  // Returns the entries of all address-list options, i.e. the peers to call. Call after parse().
   std::vector<Address> called() const;
 
-  // After parse(), for the log: "--threads=8 --database …", what was asked for. Of what could hold
-  // a password only the name.
+  // Returns the options that differ from their defaults, for logging: "--threads=8 --database …".
+  // Omits values that may contain a password. Call after parse().
   std::string given() const;
 
-  // Nothing: go on. Otherwise the exit code, after --help on stdout or one sentence on stderr.
+  // Returns nullopt if the process should continue. Otherwise returns the exit code: 0 after
+  // printing --help or --version, 2 after printing an error to stderr.
   std::optional<int> parse(int argc, const char* const* argv);
 
  private:
   const std::string name_;
   const std::unique_ptr<CLI::App> app_;
-  std::vector<std::pair<std::string, const std::vector<std::string>*>> lists_;  // by option
+  std::vector<std::pair<std::string, const std::vector<std::string>*>> lists_;  // with option name
 };
 
-// "250ms", "2s", "1m", "3h" or bare milliseconds.
+// Parses "250ms", "2s", "1m", "3h" or a bare number of milliseconds. Returns nullopt if invalid.
 std::optional<base::DurationMs> parse_duration(const std::string& text);
 
 }  // namespace bookstore::process

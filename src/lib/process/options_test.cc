@@ -12,13 +12,13 @@ namespace {
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 
-// A process with one option of each kind, and what it says when it refuses.
+// Declares one option of each kind.
 class OptionsTest : public ::testing::Test {
  protected:
   OptionsTest() {
     options_.text("database", &database_, "PostgreSQL URL", /*required=*/false);
     options_.integer("threads", &threads_, "Pool size", 1, 64);
-    options_.flag("loud", &loud_, "Say more");
+    options_.flag("loud", &loud_, "Verbose output");
     options_.address("listen", &listen_, "Where to serve", false, /*from_environment=*/false);
     options_.addresses("executor", &executors_, "Members", false);
     options_.duration("drain", &drain_ms_, "Grace", 0, 60'000);
@@ -42,20 +42,20 @@ class OptionsTest : public ::testing::Test {
   base::DurationMs drain_ms_ = 10'000;
 };
 
-TEST_F(OptionsTest, WithoutArgumentsDefaultsStay) {
+TEST_F(OptionsTest, KeepsDefaultsWithoutArguments) {
   EXPECT_EQ(parse({}), std::nullopt);
   EXPECT_EQ(database_, "default");
   EXPECT_EQ(drain_ms_, 10'000);
 }
 
-TEST_F(OptionsTest, WhatWasGivenIsToldWithoutItsSecrets) {
+TEST_F(OptionsTest, SummaryOmitsSecretsAndDefaults) {
   ASSERT_EQ(parse({"--database", "postgresql://shop:hunter2@db/shop", "--threads=8", "--loud",
                    "--log-level", "info"}),
             std::nullopt);
   EXPECT_EQ(options_.given(), "--database … --threads=8 --loud=true");
 }
 
-TEST_F(OptionsTest, FlagsOfEveryKindAreRead) {
+TEST_F(OptionsTest, ParsesEveryOptionType) {
   EXPECT_EQ(parse({"--database", "postgresql:///x", "--threads=8", "--loud", "--listen", "[::1]:0",
                    "--executor", "a:1,b:2", "--drain", "2s", "--log-level", "debug"}),
             std::nullopt);
@@ -68,7 +68,7 @@ TEST_F(OptionsTest, FlagsOfEveryKindAreRead) {
   EXPECT_EQ(level_, "debug");
 }
 
-TEST_F(OptionsTest, AWrongValueIsOneSentenceThatNamesTheOption) {
+TEST_F(OptionsTest, InvalidValueErrorNamesTheOption) {
   EXPECT_EQ(refusal({"--listen", "here"}), "fraud: --listen: 'here' is not HOST:PORT\n");
   EXPECT_THAT(refusal({"--threads", "65"}), HasSubstr("--threads"));
   EXPECT_THAT(refusal({"--executor", "a:1,b"}), HasSubstr("'b' is not HOST:PORT"));
@@ -78,7 +78,7 @@ TEST_F(OptionsTest, AWrongValueIsOneSentenceThatNamesTheOption) {
   EXPECT_THAT(refusal({"--unknown"}), HasSubstr("--unknown"));
 }
 
-TEST_F(OptionsTest, AFlagWinsOverTheFileAndThatOverTheEnvironment) {
+TEST_F(OptionsTest, FlagOverridesFileAndFileOverridesEnvironment) {
   const std::string file = ::testing::TempDir() + "/options_test.toml";
   std::ofstream(file) << "database = \"from-file\"\nthreads = 7\n";
   setenv("BOOKSTORE_DATABASE", "from-environment", 1);
@@ -91,17 +91,17 @@ TEST_F(OptionsTest, AFlagWinsOverTheFileAndThatOverTheEnvironment) {
   EXPECT_TRUE(loud_);
 }
 
-TEST_F(OptionsTest, AnUnknownKeyInTheFileIsRefused) {
+TEST_F(OptionsTest, RejectsUnknownConfigKey) {
   const std::string file = ::testing::TempDir() + "/options_test_unknown.toml";
   std::ofstream(file) << "databse = \"typo\"\n";
   EXPECT_THAT(refusal({"--config", file.c_str()}), HasSubstr("databse"));
 }
 
-TEST_F(OptionsTest, AMissingFileIsRefused) {
+TEST_F(OptionsTest, RejectsMissingConfigFile) {
   EXPECT_THAT(refusal({"--config", "/nonexistent/x.toml"}), HasSubstr("/nonexistent/x.toml"));
 }
 
-TEST(RequiredOption, IsMissed) {
+TEST(RequiredOption, ReportsErrorWhenMissing) {
   Options options("fraud", "");
   std::string database;
   options.text("database", &database, "", /*required=*/true);
@@ -111,7 +111,7 @@ TEST(RequiredOption, IsMissed) {
   EXPECT_EQ(::testing::internal::GetCapturedStderr(), "fraud: --database is required\n");
 }
 
-TEST(Duration, HasAUnit) {
+TEST(Duration, ParsesUnitsAndRejectsMalformedInput) {
   EXPECT_EQ(parse_duration("250"), 250);
   EXPECT_EQ(parse_duration("250ms"), 250);
   EXPECT_EQ(parse_duration("2s"), 2'000);

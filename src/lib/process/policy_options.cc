@@ -15,26 +15,25 @@ void complain(const absl::Status& status) {
   auto& in_force = resilience::PolicyInForce::of_process();
   const std::string why = base::str(status.message());
   in_force.refuse(why);
-  telemetry::log(telemetry::Level::kError, "failure_policy_refused",
-                 {{"reason", why}, {"stays", in_force.now()->name}});
+  telemetry::log(telemetry::Level::kError, "failure_policy_rejected",
+                 {{"reason", why}, {"active_policy", in_force.now()->name}});
 }
 
-// In one step. Where that fails there is no copy: an older one might be laxer.
+// Replaces the copy atomically. On failure removes the old copy, which may be more permissive.
 void keep_copy(const resilience::FailurePolicy& policy, const std::string& copy) {
   if (base::write_file(copy, json::write(resilience::to_json(policy))).ok()) return;
   std::remove(copy.c_str());
-  telemetry::log(telemetry::Level::kWarning, "failure_policy_not_copied", {{"file", copy}});
+  telemetry::log(telemetry::Level::kWarning, "failure_policy_copy_failed", {{"file", copy}});
 }
 
 }  // namespace
 
 void PolicyOptions::declare(Options& options) {
   options.text("failure-policy", &file_,
-               "A file like data/failure_policy.json: what to do about services that fail; read "
-               "again when it changes",
+               "Failure policy file (see data/failure_policy.json); reloaded when it changes",
                /*required=*/false);
   options.text("failure-policy-copy", &copy_,
-               "Where the last good policy is kept: a start that finds the file spoiled goes by it",
+               "Copy of the last valid policy; used at startup if --failure-policy is invalid",
                /*required=*/false);
 }
 
@@ -44,7 +43,7 @@ absl::Status PolicyOptions::settle() {
     in_force.use(resilience::built_in_failure_policy());
     return absl::OkStatus();
   }
-  // First, or a change right after the reading would be missed.
+  // Starts the watch before reading, so that a change right after the read is not missed.
   watch_.emplace(std::vector<std::filesystem::path>{file_}, [this] { read_again(); });
   if (auto policy = resilience::read_failure_policy(file_); policy.ok()) {
     take(*std::move(policy));
@@ -63,19 +62,19 @@ void PolicyOptions::report_to(Readiness& readiness, telemetry::Registry& metrics
     const std::string why = in_force.complaint();
     return why.empty()
                ? why
-               : why + "; the last good one stays in force, but 'up' will not start with this";
+               : why + "; the last valid policy stays active, but 'up' will fail with this file";
   });
-  metrics.export_level("bookstore_failure_policy_refused", "1 while the policy's file is no good.",
+  metrics.export_level("bookstore_failure_policy_invalid", "1 if the failure policy file is invalid, else 0.",
                        {}, [&in_force] { return in_force.complaint().empty() ? 0.0 : 1.0; });
   metrics.export_level("bookstore_breakers_forced",
-                       "Breakers that an operator has forced open or to observe, and not released.",
+                       "Circuit breakers with an operator override (forced open or observing).",
                        {}, [&in_force] { return static_cast<double>(in_force.forced().size()); });
 }
 
 void PolicyOptions::read_again() {
   auto policy = resilience::read_failure_policy(file_);
   if (!policy.ok()) return complain(policy.status());
-  telemetry::log(telemetry::Level::kInfo, "failure_policy_taken", {{"name", policy->name}});
+  telemetry::log(telemetry::Level::kInfo, "failure_policy_reloaded", {{"name", policy->name}});
   take(*std::move(policy));
 }
 

@@ -12,24 +12,28 @@
 
 namespace bookstore::process {
 
-// What a process does about others that fail (resilience::PolicyInForce): the built-in policy, or a
-// file's, which is read again when it changes.
+// Handles --failure-policy for Process. Sets the active failure policy to the built-in one, or to
+// that of a file, which is reloaded when it changes. Not thread-safe.
 class PolicyOptions {
  public:
   void declare(Options& options);
-  // After parse(): makes the policy the process's. One sentence when the file is no good and there
-  // is no copy of a good one.
+  // Activates the policy. Call after Options::parse(). If the file is invalid, falls back to the
+  // last valid copy; returns an error if there is none.
   absl::Status settle();
-  // A file that is refused keeps the shop from its next start: somebody must hear of it before.
+  // Reports an invalid policy file as a readiness warning and a gauge, so that operators can fix it
+  // before it blocks the next `up`. Also exports the number of breaker overrides.
   static void report_to(Readiness& readiness, telemetry::Registry& metrics);
 
  private:
-  // A bad file leaves the old policy in force, and the log and GET /admin/v1/policy say so.
+  // Reloads the file. An invalid file leaves the active policy unchanged and is reported in the log
+  // and by GET /admin/v1/policy.
   void read_again();
   void take(resilience::FailurePolicy policy);
 
   std::string file_;
-  std::string copy_;  // this process's own: a slip in the file must not keep it from a restart
+  // Path of this process's copy of the last valid policy, so that it can restart while `file_` is
+  // invalid.
+  std::string copy_;
   std::optional<FileWatch> watch_;
 };
 

@@ -37,7 +37,7 @@ class PolicyOptionsTest : public ::testing::Test {
     policy.small_minor = small_minor;
     std::ofstream(file_) << json::write(resilience::to_json(policy));
   }
-  // What a process with this file says when it refuses to start; empty: it starts.
+  // Simulates a process start with the policy file. Returns the error message, or "" on success.
   std::string start() {
     Options options("orchestrator", "Serves.");
     policy_.emplace().declare(options);
@@ -61,12 +61,12 @@ class PolicyOptionsTest : public ::testing::Test {
   std::optional<PolicyOptions> policy_;
 };
 
-TEST_F(PolicyOptionsTest, ABadFileIsNoStart) {
+TEST_F(PolicyOptionsTest, InvalidFilePreventsStart) {
   write("wild", -1);
   EXPECT_THAT(start(), HasSubstr("policy.json: /calls/fraud/checkout/small_minor: must be"));
 }
 
-TEST_F(PolicyOptionsTest, AChangeIsTakenAndABadOneLeavesTheOldPolicyInForce) {
+TEST_F(PolicyOptionsTest, ReloadsValidChangeAndKeepsPolicyOnInvalidChange) {
   const telemetry::CapturedLog log;
   write("first", 1'000);
   ASSERT_EQ(start(), "");
@@ -76,25 +76,25 @@ TEST_F(PolicyOptionsTest, AChangeIsTakenAndABadOneLeavesTheOldPolicyInForce) {
   write("third", -1);
   EXPECT_TRUE(comes_true([this] { return !in_force_.complaint().empty(); }));
   EXPECT_EQ(in_force_.now()->small_minor, 2'000);
-  EXPECT_TRUE(comes_true([&log] { return !log.of("failure_policy_refused").empty(); }));
-  EXPECT_THAT(log.of("failure_policy_refused"), ElementsAre(HasSubstr("stays=second")));
+  EXPECT_TRUE(comes_true([&log] { return !log.of("failure_policy_rejected").empty(); }));
+  EXPECT_THAT(log.of("failure_policy_rejected"), ElementsAre(HasSubstr("active_policy=second")));
   write("fourth", 4'000);
   EXPECT_TRUE(comes_true([this] { return in_force_.now()->name == "fourth"; }));
   EXPECT_THAT(in_force_.complaint(), IsEmpty());
 }
 
-TEST_F(PolicyOptionsTest, WhoDiesWhileTheFileIsSpoiledComesBackWithTheLastGoodPolicy) {
+TEST_F(PolicyOptionsTest, RestartWithInvalidFileUsesLastValidPolicy) {
   write("good", 1'000);
   ASSERT_EQ(start(), "");
   policy_.reset();
   in_force_.use({});
-  write("spoiled", -1);
+  write("invalid", -1);
   EXPECT_EQ(start(), "");
   EXPECT_EQ(in_force_.now()->name, "good");
   EXPECT_THAT(in_force_.complaint(), HasSubstr("small_minor"));
 }
 
-TEST_F(PolicyOptionsTest, AChangeBehindALinkIsSeenAndSoIsALoss) {
+TEST_F(PolicyOptionsTest, DetectsChangeAndDeletionBehindSymlink) {
   const auto real = folder_ / "real.json";
   std::filesystem::create_symlink(real, file_);
   write("first", 1'000);

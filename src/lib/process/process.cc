@@ -21,10 +21,10 @@
 #include "process/version.h"
 #include "telemetry/throttle.h"
 
-// Read by jemalloc, which every process of ours is linked with, before main(). libc's malloc keeps
-// what a busy moment took: a small process would double over the days. This one gives it back
-// within 50 ms. One arena, and little kept by each thread: what one of gRPC's threads frees serves
-// the others, however many there are just now (docs/measurements/memory.md).
+// Options for jemalloc, which every service links; it reads them before main(). libc's malloc
+// retains peak memory, so a small process would double in size over days. With these options freed
+// memory is returned within 50 ms. A single arena and small thread caches let all gRPC threads
+// reuse each other's freed memory (docs/measurements/memory.md).
 extern "C" [[gnu::visibility("default")]] const char* const malloc_conf;
 const char* const malloc_conf =
     "narenas:1,background_thread:true,dirty_decay_ms:50,muzzy_decay_ms:0,"
@@ -45,7 +45,8 @@ sigset_t stop_signals() {
   return set;
 }
 
-// Waits for one of them; the log has its say meanwhile.
+// Blocks until a stop signal arrives and returns its number. Flushes throttled log lines every
+// second.
 int wait_for_stop() {
   const sigset_t signals = stop_signals();
   const timespec pause{.tv_sec = 1, .tv_nsec = 0};
@@ -56,8 +57,8 @@ int wait_for_stop() {
   }
 }
 
-// Distributions allow 1,024 open files unless asked; an HTTP server with as many connections has
-// none left for the database and the services behind it.
+// Raises the soft open-file limit. At the usual default of 1,024, HTTP connections could use up the
+// descriptors needed for the database and other services.
 void allow_open_files() {
   rlimit files{};
   if (getrlimit(RLIMIT_NOFILE, &files) != 0) return;
@@ -65,7 +66,7 @@ void allow_open_files() {
   setrlimit(RLIMIT_NOFILE, &files);
 }
 
-// Of the same host as `listen`, so that a private address stays private.
+// Uses the host of `listen`, so that metrics are not exposed more widely than the service.
 std::string default_metrics_listen(const std::string& listen) {
   const auto address = http::parse_address(listen);
   if (!address) return "127.0.0.1:0";
@@ -114,14 +115,14 @@ Process::Process(Config config, int argc, const char* const* argv)
   allow_open_files();
   impl_->readiness.set("process", "starting");
   Options& options = impl_->options;
-  options.address("listen", &impl_->listen, "Address to serve on (port 0: any)",
+  options.address("listen", &impl_->listen, "Listen address (port 0 selects a free port)",
                   /*required=*/false, /*from_environment=*/false);
   if (impl_->config.metrics_listener) {
     options.address("metrics-listen", &impl_->metrics_listen,
                     "Address of /metrics, /healthz and /readyz (default: port of --listen + 1000)",
                     /*required=*/false, /*from_environment=*/false);
   }
-  options.choice("log-level", &impl_->log_level, "What is worth a line on stderr",
+  options.choice("log-level", &impl_->log_level, "Minimum level of log lines on stderr",
                  {"debug", "info", "warning", "error"});
   impl_->transport.declare(options);
   impl_->policy.declare(options);
@@ -158,15 +159,16 @@ void Process::choice(const std::string& name, std::string* value, const std::str
 }
 
 std::optional<int> Process::parse() {
-  // Several of our processes hold card numbers for moments, gRPC's buffers for longer, and none of
-  // that may lie in a file that nobody guards (docs/adr/0022).
+  // Disables core dumps. Several services hold card numbers briefly, and gRPC's buffers for longer;
+  // they must not reach an unprotected file (docs/adr/0022).
   prctl(PR_SET_DUMPABLE, 0);
   if (const auto exit_code = impl_->options.parse(impl_->argc, impl_->argv)) return exit_code;
   telemetry::init_log(impl_->config.name, *telemetry::parse_level(impl_->log_level));
   telemetry::log(telemetry::Level::kInfo, "started",
                  {{"version", version()}, {"options", impl_->options.given()}});
   std::vector<Options::Address> addresses = impl_->options.called();
-  // Who serves its metrics itself serves HTTP there, which is not for other processes.
+  // Without a metrics listener, --listen is an HTTP address, to which the gRPC transport rules do
+  // not apply.
   if (impl_->config.metrics_listener) addresses.push_back({"listen", impl_->listen});
   if (const auto status = impl_->transport.settle(addresses, impl_->clock); !status.ok())
     return fail(status);
@@ -228,7 +230,7 @@ void Process::stop(std::string reason) {
 
 int Process::run_until_stopped(std::function<void(base::Deadline)> drain) {
   const int signal_number = wait_for_stop();
-  // From here a second signal has its default effect: an operator who insists is obeyed.
+  // Restores the default action, so that a second signal terminates the process immediately.
   const sigset_t signals = stop_signals();
   pthread_sigmask(SIG_UNBLOCK, &signals, nullptr);
   std::string reason;

@@ -21,7 +21,7 @@ using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::MatchesRegex;
 
-// Gives the port that the process logged for its metrics.
+// Captures the metrics port from the process's log.
 class LoggedPort {
  public:
   LoggedPort() {
@@ -46,8 +46,8 @@ std::unique_ptr<Process> make_process() {
   return process;
 }
 
-// Before it starts anything: not every process calls start().
-TEST(Process, LeavesNoCoreBehind) {
+// parse() must do this, because not every process calls start().
+TEST(Process, ParseDisablesCoreDumps) {
   prctl(PR_SET_DUMPABLE, 1);
   const LoggedPort logged;
   const auto process = make_process();
@@ -76,18 +76,18 @@ TEST(Process, ServesHealthReadinessAndMetricsOnItsOwnPort) {
             R"("code":"failing","reason":"connection refused"}]})");
 }
 
-// A symbol that is not exported is no error, only memory that is never given back.
-TEST(Process, TheAllocatorHasReadItsOptions) {
+// If malloc_conf is not exported, nothing fails, but memory is not returned to the system.
+TEST(Process, JemallocReadsMallocConf) {
   using ReadOption = int(const char* name, void* value, size_t* size, void* set, size_t set_size);
   auto* const read_option = reinterpret_cast<ReadOption*>(dlsym(RTLD_DEFAULT, "mallctl"));
-  if (read_option == nullptr) GTEST_SKIP() << "a sanitizer's allocator";
+  if (read_option == nullptr) GTEST_SKIP() << "jemalloc is not linked in sanitizer builds";
   unsigned arenas = 0;
   size_t size = sizeof(arenas);
   ASSERT_EQ(read_option("opt.narenas", &arenas, &size, nullptr, 0), 0);
   EXPECT_EQ(arenas, 1u);
 }
 
-TEST(Process, TakesAllTheOpenFilesThatItMayHave) {
+TEST(Process, RaisesOpenFileLimitToHardLimit) {
   rlimit files{};
   ASSERT_EQ(getrlimit(RLIMIT_NOFILE, &files), 0);
   const rlimit low{256, files.rlim_max};
@@ -98,7 +98,7 @@ TEST(Process, TakesAllTheOpenFilesThatItMayHave) {
   EXPECT_EQ(now.rlim_cur, files.rlim_max);
 }
 
-TEST(Process, SaysWhatItIsAndWhenItIsThrough) {
+TEST(Process, LogsVersionAtStartAndFlushesLogAfterDrain) {
   const telemetry::CapturedLog log;
   const auto process = make_process();
   EXPECT_THAT(log.of("started"), ElementsAre(MatchesRegex("started version=.*0\\.1\\.0.* "
@@ -107,11 +107,11 @@ TEST(Process, SaysWhatItIsAndWhenItIsThrough) {
   process->run_until_stopped([](base::Deadline) {
     for (int i = 0; i < 3; ++i) telemetry::Throttle("cut", "", 60'000).log(telemetry::Level::kInfo);
   });
-  EXPECT_THAT(log.of("cut"), ElementsAre("cut", "cut more=1")) << "no count is lost at the end";
+  EXPECT_THAT(log.of("cut"), ElementsAre("cut", "cut suppressed=1")) << "throttled lines must be flushed at exit";
   EXPECT_THAT(log.of("drained"), ElementsAre(MatchesRegex("drained ms=[0-9]+")));
 }
 
-TEST(Process, ASignalDrainsAndEndsWithZero) {
+TEST(Process, SignalDrainsAndExitsWithZero) {
   const LoggedPort logged;
   const auto process = make_process();
   ASSERT_TRUE(process->start().ok());
@@ -126,14 +126,14 @@ TEST(Process, ASignalDrainsAndEndsWithZero) {
   EXPECT_EQ(exit_code, 0);
 }
 
-TEST(Process, StopFromAnotherThreadEndsWithOne) {
+TEST(Process, StopFromAnotherThreadExitsWithOne) {
   const auto process = make_process();
-  std::thread stopper([&] { process->stop("the disk is gone"); });
+  std::thread stopper([&] { process->stop("disk failed"); });
   EXPECT_EQ(process->run_until_stopped([](base::Deadline) {}), 1);
   stopper.join();
 }
 
-TEST(Process, FailureIsOneSentence) {
+TEST(Process, FailPrintsOneLineAndReturnsOne) {
   const auto process = make_process();
   ::testing::internal::CaptureStderr();
   EXPECT_EQ(process->fail(absl::AlreadyExistsError("the address x is already in use")), 1);

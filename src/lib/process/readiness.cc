@@ -35,7 +35,7 @@ Readiness::Report Readiness::report() const {
     for (const auto& [name, reason] : told_) report.checks.push_back({name, reason, true});
     asked = asked_;
   }
-  // Outside the lock: a check may take locks of its own.
+  // Runs the callbacks without the lock, because they may take their own locks.
   for (const Asked& check : asked) {
     base::Trouble trouble = check.trouble();
     const bool remark = check.required == nullptr;

@@ -10,40 +10,42 @@
 
 namespace bookstore::process {
 
-// Why this process cannot do its work now, dependency by dependency. Any thread.
+// The named readiness checks of a process, served at /readyz. The process is ready if no required
+// check reports an issue. Thread-safe.
 class Readiness {
  public:
   struct Check {
     std::string name;
-    base::Trouble trouble;  // none: ready
+    base::Trouble trouble;  // empty if the check passes
     bool required = true;
-    bool remark = false;  // about the process itself: it names no dependency
+    bool remark = false;  // a warning about the process itself, not about a dependency
   };
-  // A state that is told: "" is ready.
+  // Sets the state of the required check `name`. An empty `reason` means ready.
   void set(const std::string& name, std::string reason);
-  // A state that is asked at each report; `trouble` must not block. What it refers to must
-  // outlive the last report. With `required` false a reason is shown but the process stays ready
-  // (a degraded dependency).
+  // Adds a check whose callback runs on each report(). The callback must not block, and the objects
+  // that it uses must outlive the last report. If `required` is false, an issue is reported but the
+  // process stays ready (degraded).
   void ask(std::string name, std::function<base::Trouble()> trouble, bool required = true);
-  // As above, of what is needed at some times and not at others.
+  // As above, for a dependency that is required only while `required_now` returns true.
   void ask(std::string name, std::function<base::Trouble()> trouble,
            std::function<bool()> required_now);
-  // What somebody should know, though work goes on. In a report only while there is some.
+  // Adds a warning. It never affects readiness and is reported only while there is an issue.
   void remark(std::string name, std::function<base::Trouble()> trouble);
 
   struct Report {
     bool ready = true;
     std::vector<Check> checks;
   };
+  // Runs all checks on the calling thread.
   Report report() const;
 
  private:
   struct Asked {
     std::string name;
     std::function<base::Trouble()> trouble;
-    std::function<bool()> required;  // null: a remark
+    std::function<bool()> required;  // null for a warning
   };
-  mutable std::mutex mutex_;  // guards both
+  mutable std::mutex mutex_;  // guards both vectors
   std::vector<std::pair<std::string, std::string>> told_;
   std::vector<Asked> asked_;
 };

@@ -5,7 +5,7 @@
 namespace bookstore::process {
 namespace {
 
-TEST(Readiness, IsNotThereWhileOneRequiredPartHasAReason) {
+TEST(Readiness, NotReadyWhileAnyRequiredCheckFails) {
   Readiness readiness;
   std::string database = "connection refused";
   readiness.set("process", "starting");
@@ -17,7 +17,7 @@ TEST(Readiness, IsNotThereWhileOneRequiredPartHasAReason) {
   EXPECT_TRUE(readiness.report().ready);
 }
 
-TEST(Readiness, ADegradedPartIsShownButDoesNotCount) {
+TEST(Readiness, FailingOptionalCheckIsReportedButStaysReady) {
   Readiness readiness;
   readiness.ask(
       "suggestions", [] { return base::Trouble("unreachable", "connection refused"); },
@@ -29,12 +29,12 @@ TEST(Readiness, ADegradedPartIsShownButDoesNotCount) {
   EXPECT_EQ(report.checks[0].trouble.code, "unreachable");
 }
 
-TEST(Readiness, ARemarkIsThereOnlyWhileItSaysSomethingAndStopsNoWork) {
+TEST(Readiness, WarningIsReportedOnlyWhileSetAndStaysReady) {
   Readiness readiness;
   std::string text;
   readiness.remark("failure policy", [&] { return text; });
   EXPECT_TRUE(readiness.report().checks.empty());
-  text = "its file is spoiled";
+  text = "the file is invalid";
   EXPECT_EQ(readiness.report().checks.at(0).trouble.reason, text);
   EXPECT_EQ(readiness.report().checks.at(0).trouble.code, "failing");
   EXPECT_TRUE(readiness.report().ready);

@@ -18,20 +18,20 @@ constexpr base::DurationMs kRenewBeforeMs = 14 * 86'400'000LL;
 }  // namespace
 
 void TransportOptions::declare(Options& options) {
-  options.text("tls-ca", &authorities_, "Authorities whose certificates are trusted (PEM)",
+  options.text("tls-ca", &authorities_, "Trusted CA certificates (PEM)",
                /*required=*/false);
   options.text("tls-certificate", &certificate_,
-               "This process's certificate; it speaks with the others by mutual TLS alone",
+               "Certificate of this process (PEM); enables and requires mutual TLS",
                /*required=*/false);
-  options.text("tls-key", &key_, "Its private key (default: in the certificate's file)",
+  options.text("tls-key", &key_, "Private key (default: read from --tls-certificate)",
                /*required=*/false);
   options.flag(
       "plaintext", &plaintext_,
-      "Send orders and cards to other machines unencrypted, and obey whoever can reach us");
+      "Allow unencrypted, unauthenticated traffic between hosts, including card data (insecure)");
   options.addresses(
       "neighbours", &neighbours_,
-      "Processes of ours at 127.x.x.x, with nothing in between: in plaintext they are "
-      "called by Unix sockets, which cost less than TCP",
+      "Local services at 127.x.x.x without a proxy; plaintext calls to them use Unix sockets, "
+      "which are cheaper than TCP",
       /*required=*/false);
 }
 
@@ -40,7 +40,7 @@ absl::Status TransportOptions::settle(const std::vector<Options::Address>& addre
   const bool files = encrypted() || !authorities_.empty() || !key_.empty();
   if (files && plaintext_) {
     return absl::InvalidArgumentError(
-        "--plaintext and --tls-certificate exclude each other: leave one out");
+        "--plaintext and --tls-certificate are mutually exclusive");
   }
   if (files) return use_files(clock);
   using rpc::Transport;
@@ -53,10 +53,9 @@ absl::Status TransportOptions::settle(const std::vector<Options::Address>& addre
   }
   Transport::use(transport);
   if (plaintext_) {
-    telemetry::log(telemetry::Level::kWarning, "plaintext",
-                   {{"meaning",
-                     "--plaintext: whoever reaches this process or its connections can read cards "
-                     "and give orders"}});
+    telemetry::log(telemetry::Level::kWarning, "plaintext_enabled",
+                   {{"reason",
+                     "--plaintext: any client with network access can read card data and submit orders"}});
   }
   return absl::OkStatus();
 }
@@ -64,7 +63,7 @@ absl::Status TransportOptions::settle(const std::vector<Options::Address>& addre
 absl::Status TransportOptions::use_files(const base::Clock& clock) {
   if (!encrypted() || authorities_.empty()) {
     return absl::InvalidArgumentError(
-        "--tls-ca and --tls-certificate belong together: give both, or neither");
+        "--tls-ca and --tls-certificate must be specified together");
   }
   if (key_.empty()) key_ = certificate_;
   BOOKSTORE_RETURN_IF_ERROR(crypto::check_identity(authorities_, certificate_, key_));
@@ -75,15 +74,15 @@ absl::Status TransportOptions::use_files(const base::Clock& clock) {
   if (role == facts.dns_names.end()) {
     return absl::FailedPreconditionError(
         absl::StrCat(certificate_,
-                     " names no role, so that nobody would listen to it: it needs a DNS name like ",
+                     " names no role, so peers would reject it: it needs a DNS name such as ",
                      contracts::certificate_name("executor")));
   }
   rpc::Transport::use(std::make_shared<const rpc::Transport>(
       rpc::Transport::Files{authorities_, certificate_, key_}));
-  telemetry::log(telemetry::Level::kInfo, "certificate",
+  telemetry::log(telemetry::Level::kInfo, "certificate_loaded",
                  {{"name", *role}, {"valid_until", base::format_rfc3339(facts.valid_until_ms)}});
   if (const std::string why = complaint(clock); !why.empty())
-    telemetry::log(telemetry::Level::kWarning, "certificate_ends", {{"reason", why}});
+    telemetry::log(telemetry::Level::kWarning, "certificate_expiring", {{"reason", why}});
   return absl::OkStatus();
 }
 
@@ -92,7 +91,7 @@ std::string TransportOptions::complaint(const base::Clock& clock) const {
   if (!facts.ok()) return base::str(facts.status().message());
   if (facts->valid_until_ms - clock.wall_ms() > kRenewBeforeMs) return "";
   return absl::StrCat(certificate_, " is valid until ", base::format_rfc3339(facts->valid_until_ms),
-                      ": renew it, no restart is needed");
+                      ": renew it (no restart is needed)");
 }
 
 }  // namespace bookstore::process

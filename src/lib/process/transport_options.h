@@ -9,17 +9,18 @@
 
 namespace bookstore::process {
 
-// How a process speaks with the others, as its command line says (rpc::Transport).
+// Handles the TLS and plaintext options for Process, and configures the process-wide rpc::Transport
+// from them. Not thread-safe.
 class TransportOptions {
  public:
   void declare(Options& options);
-  // After parse(), before any server or client: makes it the process's. One sentence when the files
-  // are no good, or when messages would leave this machine unencrypted and nobody allowed it.
-  // `addresses` are where it serves the others and where it calls them.
+  // Installs the transport. Call after Options::parse() and before creating any server or client.
+  // `addresses` are the gRPC listen address and the peers. Returns an error if the TLS files are
+  // invalid, or if traffic would leave this host unencrypted without --plaintext.
   absl::Status settle(const std::vector<Options::Address>& addresses, const base::Clock& clock);
 
   bool encrypted() const { return !certificate_.empty(); }
-  // Why somebody must look after the certificate soon; empty: nobody must.
+  // Returns a warning if the certificate is unreadable or expires within 14 days, otherwise "".
   std::string complaint(const base::Clock& clock) const;
 
  private:

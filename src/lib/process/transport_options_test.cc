@@ -31,7 +31,7 @@ class TransportOptionsTest : public ::testing::Test {
     std::filesystem::remove_all(folder_);
   }
 
-  // What a process with these options says when it refuses to start; empty: it starts.
+  // Simulates a process start with these options. Returns the error message, or "" on success.
   std::string start(std::vector<const char*> arguments, const std::string& listen) {
     Options options("order_executor", "Executes orders.");
     std::vector<std::string> payment;
@@ -61,7 +61,7 @@ class TransportOptionsTest : public ::testing::Test {
   const crypto::Identity authority_ = crypto::make_authority("Test shop", 100).value();
 };
 
-TEST_F(TransportOptionsTest, AwayFromLoopbackItStartsEncryptedOrNotAtAll) {
+TEST_F(TransportOptionsTest, NonLoopbackAddressRequiresTls) {
   EXPECT_EQ(start({"--payment", "127.0.0.1:7105"}, "127.0.0.1:7201"), "");
   EXPECT_THAT(start({}, "0.0.0.0:7201"),
               AllOf(HasSubstr("--listen: 0.0.0.0:7201"), HasSubstr("--tls-certificate"),
@@ -76,33 +76,33 @@ TEST_F(TransportOptionsTest, AwayFromLoopbackItStartsEncryptedOrNotAtAll) {
   EXPECT_TRUE(rpc::Transport::of_process()->encrypted());
 }
 
-TEST_F(TransportOptionsTest, PlaintextIsSaidAloudAtEachStart) {
+TEST_F(TransportOptionsTest, PlaintextLogsWarningAtStart) {
   const telemetry::CapturedLog log;
   EXPECT_EQ(start({}, "127.0.0.1:7201"), "");
-  EXPECT_THAT(log.of("plaintext"), IsEmpty());
+  EXPECT_THAT(log.of("plaintext_enabled"), IsEmpty());
   EXPECT_EQ(start({"--plaintext"}, "0.0.0.0:7201"), "");
-  EXPECT_THAT(log.of("plaintext"), SizeIs(1));
+  EXPECT_THAT(log.of("plaintext_enabled"), SizeIs(1));
 }
 
-TEST_F(TransportOptionsTest, FilesThatCannotWorkAreRefusedAtTheStart) {
+TEST_F(TransportOptionsTest, RejectsInvalidTlsConfiguration) {
   const std::string authorities = write("ca.pem", authority_.certificate);
   const std::string nameless = issue("shop.example.org", 90);
-  EXPECT_THAT(start({"--tls-ca", authorities.c_str()}, "127.0.0.1:1"), HasSubstr("give both"));
+  EXPECT_THAT(start({"--tls-ca", authorities.c_str()}, "127.0.0.1:1"), HasSubstr("specified together"));
   EXPECT_THAT(start({"--tls-ca", authorities.c_str(), "--plaintext"}, "127.0.0.1:1"),
-              HasSubstr("exclude each other"));
+              HasSubstr("mutually exclusive"));
   EXPECT_THAT(start({"--tls-ca", authorities.c_str(), "--tls-certificate", nameless.c_str()},
                     "127.0.0.1:1"),
               HasSubstr("names no role"));
 }
 
-TEST_F(TransportOptionsTest, ACertificateThatEndsSoonIsSaid) {
+TEST_F(TransportOptionsTest, WarnsAboutExpiringCertificate) {
   const telemetry::CapturedLog log;
   const std::string authorities = write("ca.pem", authority_.certificate);
   const std::string soon = issue(contracts::certificate_name("fraud"), 3);
   EXPECT_EQ(
       start({"--tls-ca", authorities.c_str(), "--tls-certificate", soon.c_str()}, "127.0.0.1:1"),
       "");
-  EXPECT_THAT(log.of("certificate_ends"), ElementsAre(HasSubstr("renew it")));
+  EXPECT_THAT(log.of("certificate_expiring"), ElementsAre(HasSubstr("renew it")));
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-# Writes version.cc when HEAD has moved: cmake -P version.cmake with SOURCE_DIR, OUTPUT, PROJECT_VERSION
+# Generates version.cc. Run with `cmake -P` and SOURCE_DIR, OUTPUT and PROJECT_VERSION defined.
 execute_process(COMMAND git -C "${SOURCE_DIR}" rev-parse --short HEAD
                 OUTPUT_VARIABLE commit OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET)
 if(commit)

@@ -4,7 +4,8 @@
 
 namespace bookstore::process {
 
-// Of the build: "0.1.0 (80b2caa)"; without the commit where it was not built from a repository.
+// Returns the build version for --version and the log, e.g. "0.1.0 (80b2caa)". The commit is
+// omitted if the source was not a git repository.
 std::string version();
 
 }  // namespace bookstore::process

@@ -9,7 +9,7 @@ namespace {
 constexpr uint8_t kMessageVersion = 1;
 enum Flag : uint8_t { kReject = 1, kByTransfer = 2, kHasSnapshot = 4 };
 constexpr uint8_t kFlags = 7;
-// The least an entry takes: term, index, kind, length.
+// Minimum encoded size of an entry: one byte each for term, index, kind and length.
 constexpr uint64_t kEntryBytesMin = 4;
 
 void write(const std::vector<NodeId>& ids, base::ByteWriter& out) {
@@ -73,7 +73,7 @@ bool read(base::ByteReader& in, Entry& entry) {
 }  // namespace
 
 std::string encode(const Message& message) {
-  BOOKSTORE_CHECK(!is_local(message.type) && message.responses.empty(), "a local message");
+  BOOKSTORE_CHECK(!is_local(message.type) && message.responses.empty(), "cannot encode a local storage message");
   base::ByteWriter out;
   out.u8(kMessageVersion);
   out.u8(static_cast<uint8_t>(message.type));

@@ -8,12 +8,14 @@
 
 namespace bookstore::raft {
 
-// The bytes of what goes between nodes (base/bytes.h; first byte: version). Equal entries must have
-// equal bytes, which protobuf does not promise. A decoder is empty on anything
-// that its encoder cannot have made; it never allocates more than a small multiple of what it got.
-// Whether a message makes sense is not its business: Node::step judges that.
+// Wire encoding of Raft messages and snapshots, built on base/bytes.h. The first byte is a format
+// version. Protobuf is not used because equal entries must encode to equal bytes, which it does not
+// guarantee.
+//
+// The decoders return nullopt for malformed input and allocate at most a small multiple of the
+// input size. They check the encoding only; Node::step validates the content.
 
-// Not for messages to storage threads, which stay in the process.
+// Encodes a message for a peer. CHECK-fails on storage messages, which never leave the process.
 std::string encode(const Message& message);
 std::optional<Message> decode_message(std::string_view bytes);
 

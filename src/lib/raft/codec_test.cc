@@ -1,4 +1,4 @@
-// The bytes between nodes: what is written is read back, and no bytes at all can do harm.
+// Tests that the wire encoding round-trips and that the decoders tolerate arbitrary input.
 #include "raft/codec.h"
 
 #include <gtest/gtest.h>
@@ -47,7 +47,7 @@ Message some_message(base::Random& random) {
   return message;
 }
 
-TEST(Codec, EveryMessageComesBack) {
+TEST(Codec, RandomMessagesRoundTrip) {
   base::SeededRandom random(1);
   for (int i = 0; i < 5'000; ++i) {
     const Message message = some_message(random);
@@ -63,7 +63,7 @@ TEST(Codec, EveryMessageComesBack) {
   }
 }
 
-TEST(Codec, CutShortOrWithMoreBehindItIsNoMessage) {
+TEST(Codec, RejectsTruncatedInputAndTrailingBytes) {
   base::SeededRandom random(2);
   for (int i = 0; i < 200; ++i) {
     const std::string bytes = encode(some_message(random));
@@ -74,7 +74,7 @@ TEST(Codec, CutShortOrWithMoreBehindItIsNoMessage) {
   }
 }
 
-TEST(Codec, DamagedBytesAreAMessageOrNone) {
+TEST(Codec, CorruptInputIsRejectedOrRoundTrips) {
   base::SeededRandom random(3);
   for (int i = 0; i < 20'000; ++i) {
     std::string bytes = encode(some_message(random));
@@ -89,7 +89,7 @@ TEST(Codec, DamagedBytesAreAMessageOrNone) {
   }
 }
 
-TEST(Codec, AnotherVersionAndALocalMessageAreNone) {
+TEST(Codec, RejectsUnknownVersionAndLocalMessageType) {
   std::string bytes = encode(Message{.type = MessageType::kVote, .from = 1, .to = 2, .term = 3});
   bytes[0] = 2;
   EXPECT_FALSE(decode_message(bytes).has_value());
@@ -98,7 +98,7 @@ TEST(Codec, AnotherVersionAndALocalMessageAreNone) {
   EXPECT_FALSE(decode_message(bytes).has_value());
 }
 
-TEST(Codec, ASnapshotComesBack) {
+TEST(Codec, SnapshotRoundTrips) {
   const Snapshot snapshot{{3, 17}, {{1, 2}, {1, 3}, {4}, {3}, true}, Payload("state")};
   const auto back = decode_snapshot(encode(snapshot));
   ASSERT_TRUE(back.has_value());

@@ -27,28 +27,30 @@ Core::Core(const Options& options, const Storage& storage, base::Random& random)
   const Storage::Start start = storage.start();
   switch_to(Changer(tracker_, log_.last_index()).restore(start.config));
   if (!start.hard_state.empty()) {
-    // May be behind the snapshot: a commit index alone is not synced.
+    // The stored commit index may be behind the snapshot, because a change of only the commit index
+    // is not synced.
     log_.commit_to(start.hard_state.commit);
     term_ = start.hard_state.term;
     vote_ = start.hard_state.vote;
   }
   if (options_.lost_after.has_value()) doubt_.emplace(*options_.lost_after, random_.next());
   if (options_.applied > 0) {
-    log_.commit_to(options_.applied);  // what is applied is committed
+    log_.commit_to(options_.applied);  // Applied entries are committed.
     log_.applied_to(options_.applied, 0);
   }
   become_follower(term_, kNobody);
 }
 
-// Messages that promise something (a vote, an appended entry) wait until what they promise is
-// durable; that includes what we promise to ourselves.
+// Queues a message. Votes and append responses, including those addressed to this node, go to
+// after_append so that they are sent only once the state they acknowledge is durable.
 void Core::send(Message&& message) {
   if (message.from == kNobody) message.from = id();
   if (carries_its_own_term(message.type)) {
-    BOOKSTORE_CHECK(message.term != 0, "a vote without a term");
+    BOOKSTORE_CHECK(message.term != 0, "vote message has no term");
   } else {
-    BOOKSTORE_CHECK(message.term == 0, "term ", message.term);
-    // Proposals and reads go to whoever leads, in any term; doubts have none.
+    BOOKSTORE_CHECK(message.term == 0, "term must not be set by the caller: ", message.term);
+    // Proposals and reads are forwarded to the leader of any term, and repair messages are
+    // independent of terms, so these carry no term.
     const bool any_term =
         message.type == MessageType::kPropose || message.type == MessageType::kReadIndex ||
         message.type == MessageType::kDoubt || message.type == MessageType::kDoubtResp;
@@ -61,7 +63,7 @@ void Core::send(Message&& message) {
       after_append.push_back(std::move(message));
       break;
     default:
-      BOOKSTORE_CHECK(message.to != id(), "a message to ourselves that waits for nothing");
+      BOOKSTORE_CHECK(message.to != id(), "only votes and append responses may be self-addressed");
       messages.push_back(std::move(message));
   }
 }
@@ -93,7 +95,8 @@ StepResult Core::step(Message&& message) {
   }
 }
 
-// Paper §5.1: a higher term makes us its follower, a lower one is refused. False: do no more.
+// Handles the message's term (paper §5.1): a higher term makes this node a follower, and a lower
+// term is rejected. Returns false if the message must not be processed further.
 bool Core::heed_term(const Message& message) {
   if (message.term == 0 || message.term == term_) return true;
   if (message.term > term_) return heed_higher_term(message);
@@ -104,10 +107,11 @@ bool Core::heed_term(const Message& message) {
 bool Core::heed_higher_term(const Message& message) {
   const bool vote_request =
       message.type == MessageType::kVote || message.type == MessageType::kPreVote;
-  // We hear a leader: whoever asks has lost touch, and must not raise our term (thesis §4.2.3).
+  // Ignore vote requests while the leader is active, so that a partitioned node cannot raise the
+  // term (thesis §4.2.3).
   if (vote_request && !message.by_transfer && in_lease()) return false;
-  if (message.type == MessageType::kPreVote) return true;  // asks what we would do in that term
-  // A granted pre-vote speaks of the term we asked about, not of one that exists.
+  if (message.type == MessageType::kPreVote) return true;  // A PreVote never changes the term.
+  // A granted PreVote carries the proposed term, which has not started yet.
   if (message.type == MessageType::kPreVoteResp && !message.reject) return true;
   const bool from_leader = message.type == MessageType::kAppend ||
                            message.type == MessageType::kHeartbeat ||
@@ -120,18 +124,20 @@ void Core::answer_lower_term(const Message& message) {
   switch (message.type) {
     case MessageType::kHeartbeat:
     case MessageType::kAppend:
-      // A leader that cannot depose us and whose messages we cannot take: with CheckQuorum or
-      // PreVote nobody's vote would tell it, so our answer brings our term.
+      // The sender is a stale leader. With CheckQuorum or PreVote, this node's vote requests would
+      // not raise the sender's term, so respond with the current term to make it step down.
       if (options_.check_quorum || options_.pre_vote) {
         send({.type = MessageType::kAppendResp, .to = message.from});
       }
       break;
     case MessageType::kPreVote:
-      // Or a node with a longer log and a lower term would ask for ever (etcd#8243).
+      // Reject explicitly. Otherwise a node with a longer log and a lower term would retry forever
+      // (etcd#8243).
       send({.type = MessageType::kPreVoteResp, .to = message.from, .term = term_, .reject = true});
       break;
     case MessageType::kStorageAppendResp:
-      // The entries may have been overwritten since; a snapshot is committed in any term.
+      // The entries may have been overwritten since, so ignore them. A snapshot is committed state
+      // and is valid in any term.
       if (message.snapshot != nullptr) applied_snapshot(message.snapshot->at.index);
       break;
     default:
@@ -153,7 +159,7 @@ StepResult Core::step_role(Message& message) {
 }
 
 void Core::reset(Term term) {
-  BOOKSTORE_CHECK(term >= term_, "term ", term_, " would fall to ", term);
+  BOOKSTORE_CHECK(term >= term_, "term ", term_, " cannot decrease to ", term);
   if (term != term_) {
     term_ = term;
     vote_ = kNobody;
@@ -182,7 +188,7 @@ void Core::become_follower(Term term, NodeId lead) {
   role_ = Role::kFollower;
 }
 
-// Asks first: neither term nor vote changes (thesis §9.6).
+// Starts the PreVote phase, which changes neither the term nor the vote (thesis §9.6).
 void Core::become_pre_candidate() {
   BOOKSTORE_CHECK(role_ != Role::kLeader, "term ", term_);
   tracker_.reset_votes();
@@ -203,15 +209,15 @@ void Core::become_leader() {
   lead_ = id();
   role_ = Role::kLeader;
   Progress* self = tracker_.find(id());
-  BOOKSTORE_CHECK(self != nullptr, "elected and no member");
+  BOOKSTORE_CHECK(self != nullptr, "elected leader is not in the configuration");
   self->become_replicate();
   self->recently_active = true;
-  // Whatever is in our log may change the configuration; nobody may change it again before all of
-  // it is applied.
+  // Any entry in the log may be a configuration change, so accept no new change until all of them
+  // are applied.
   pending_conf_index_ = log_.last_index();
-  std::vector<Entry> nothing(1);  // paper §8: commits what earlier terms left
+  std::vector<Entry> nothing(1);  // The no-op entry commits entries of earlier terms (paper §8).
   const bool appended = append_own(nothing);
-  BOOKSTORE_CHECK(appended, "an empty entry has no bytes to be refused for");
+  BOOKSTORE_CHECK(appended, "the leader's no-op entry was dropped");
 }
 
 }  // namespace bookstore::raft

@@ -15,34 +15,42 @@
 
 namespace bookstore::raft {
 
-// What became of an input. None but kOk is an error of ours: the caller tells its client.
+// Result of stepping a message. Values other than kOk are not internal errors: the input was
+// rejected, and the caller reports that to its client.
 enum class StepResult : uint8_t {
   kOk,
-  kProposalDropped,    // no leader known, a transfer is under way, or too much is uncommitted
-  kConfChangeRefused,  // not now (another one is unapplied, or joint): an empty entry took its
-                       // place
-  kReadDropped,        // no leader known, or too many reads wait
-  kLocalMessage,       // a storage message that did not come from a storage thread
-  kUnknownPeer,        // an answer from a node that is no member
-  kMalformed,          // no message that a peer of ours can have sent
+  // No leader is known, forwarding is disabled, the leader was removed or is transferring
+  // leadership, or max_uncommitted_bytes would be exceeded.
+  kProposalDropped,
+  // The change is invalid, another change is unapplied, or the configuration is joint. An empty
+  // entry was appended in its place.
+  kConfChangeRefused,
+  kReadDropped,   // No leader is known, or max_pending_reads is reached.
+  kLocalMessage,  // A storage message whose sender is not a storage thread.
+  kUnknownPeer,   // A response from a node outside the configuration.
+  kMalformed,     // See is_malformed().
 };
 
-// The protocol: messages and ticks in, messages and state out. Raft (Ongaro, Ousterhout 2014, "the
-// paper") with the extensions of Ongaro's thesis. Node wraps it and deals with durability.
+// Core is the Raft state machine: it consumes messages and ticks and produces messages and state
+// changes. It implements Ongaro and Ousterhout 2014 ("the paper") with the extensions of Ongaro's
+// thesis. Applications use Node, which wraps Core and batches its output into Ready.
 //
-// Not thread safe; one thread calls. The files say which half of the paper they hold:
+// Not thread-safe. The implementation is split by topic:
 //   core.cc         terms, roles, sending            §5.1
 //   election.cc     votes, PreVote, CheckQuorum      §5.2, §5.4.1, thesis §6.2, §9.6
 //   follower.cc     appends, heartbeats, snapshots   §5.3, §7
 //   leader.cc       proposals, acknowledgements      §5.3, thesis §3.10
-//   replication.cc  what to send to whom             §5.3, §5.4.2, thesis §10.2
+//   replication.cc  sending entries, committing      §5.3, §5.4.2, thesis §10.2
 //   membership.cc   configuration changes            §6, thesis §4
 //   reads.cc        ReadIndex                        thesis §6.4
-//   repair.cc       a member whose log was damaged
+//   repair.cc       recovery from a corrupt log      docs/adr/0025
 class Core {
  public:
+  // Restores the state from `storage` and starts as a follower. `storage` and `random` must outlive
+  // this object. CHECK-fails if `options` is invalid.
   Core(const Options& options, const Storage& storage, base::Random& random);
 
+  // These implement the Node methods of the same names; see node.h.
   StepResult step(Message&& message);
   void tick();
   void campaign();
@@ -50,8 +58,10 @@ class Core {
   void report_snapshot(NodeId peer, bool arrived);
   ConfState apply_conf_change(const ConfChange& change);
 
-  // Entries were applied (their bytes, with and without overhead).
+  // Records that entries up to `index` were applied. `entry_bytes` and `payload_bytes` are their
+  // total size with and without the per-entry overhead.
   void applied_to(Index index, uint64_t entry_bytes, uint64_t payload_bytes);
+  // Records that the snapshot at `index` was persisted and applied.
   void applied_snapshot(Index index);
   void set_election_timeout(int ticks) { election_timeout_ = ticks; }
 
@@ -66,11 +76,12 @@ class Core {
   const Log& log() const { return log_; }
   Log& log() { return log_; }
   const Tracker& tracker() const { return tracker_; }
-  // Set while this member has lost entries that it may have acknowledged (raft/log_repair.h).
+  // Non-empty while this node may have lost entries that it acknowledged (raft/log_repair.h).
   const std::optional<Doubt>& doubt() const { return doubt_; }
 
-  // What has to leave: messages_ at once, after_append_ once all that was appended so far and the
-  // hard state are durable (they promise something). Node takes them.
+  // Output, drained by Node. `messages` may be sent immediately. `after_append` holds votes and
+  // append responses, which may be sent only once the hard state and all entries appended so far
+  // are durable.
   std::vector<Message> messages;
   std::vector<Message> after_append;
   std::vector<ReadState> read_states;
@@ -160,32 +171,34 @@ class Core {
   Log log_;
   Tracker tracker_;
 
-  // Invariant: term_ never falls; vote_ changes once per term (paper fig. 2).
+  // Invariant: term_ never decreases; vote_ is set at most once per term (paper fig. 2).
   Term term_ = 0;
   NodeId vote_ = kNobody;
   Role role_ = Role::kFollower;
-  // Invariant: a leader's lead_ is itself; a candidate's is nobody.
+  // Invariant: lead_ is id() on a leader and kNoNode on a candidate.
   NodeId lead_ = kNobody;
-  // To whom we are handing over; proposals are dropped meanwhile.
+  // Target of the leader transfer in progress, if any. Proposals are dropped while it is set.
   NodeId transferee_ = kNobody;
 
-  // As leader: at most one configuration change may be unapplied, and none may be proposed until
-  // everything up to this index is applied (thesis §4.1 and the correction of 2015: also what was
-  // in the log when we were elected).
+  // Leader only. At most one configuration change may be unapplied, so none is accepted until this
+  // index is applied. A new leader sets it to its last index, because any inherited entry may be a
+  // change (thesis §4.1 and its 2015 correction).
   Index pending_conf_index_ = 0;
-  // As leader: payload bytes proposed and not applied. May be too small, never too large.
+  // Leader only. Payload bytes proposed but not yet applied. May underestimate, never
+  // overestimates.
   uint64_t uncommitted_bytes_ = 0;
 
-  // Ticks since the leader was heard of (follower), since the last CheckQuorum (leader).
+  // Ticks since the last message from the leader (on a follower) or since the last CheckQuorum
+  // round (on a leader).
   int election_elapsed_ = 0;
   int heartbeat_elapsed_ = 0;
-  int election_timeout_ = 0;  // drawn anew with each term
+  int election_timeout_ = 0;  // In ticks; randomized again by every reset().
 
-  // Invariant: while set, this member neither votes nor campaigns.
+  // Invariant: while set, this node neither grants votes nor campaigns.
   std::optional<Doubt> doubt_;
 
   ReadQueue reads_;
-  // Reads that arrived before we committed in our term (thesis §6.4 step 1).
+  // Reads received before this leader committed an entry of its term (thesis §6.4, step 1).
   std::vector<Message> early_reads_;
 };
 

@@ -28,8 +28,8 @@ constexpr std::array<const char*, kMessageTypes> kNames = {"MsgProp",
                                                            "MsgStorageAppendResp",
                                                            "MsgStorageApply",
                                                            "MsgStorageApplyResp",
-                                                           "MsgDoubt",
-                                                           "MsgDoubtResp"};
+                                                           "MsgRepair",
+                                                           "MsgRepairResp"};
 
 void describe_to(std::string* out, const std::string& indent, const Message& message) {
   absl::StrAppend(out, indent, name_of(message.from), "->", name_of(message.to), " ",
@@ -94,7 +94,7 @@ const char* name_of(StepResult result) {
     case StepResult::kProposalDropped:
       return "raft proposal dropped";
     case StepResult::kConfChangeRefused:
-      return "raft: configuration change refused";
+      return "raft: configuration change rejected";
     case StepResult::kReadDropped:
       return "raft: read dropped";
     case StepResult::kLocalMessage:

@@ -1,4 +1,4 @@
-// What people and scripts read of a node, and what options are refused.
+// Tests for the text forms in describe.h, option validation and reads on a candidate.
 #include "raft/describe.h"
 
 #include <gtest/gtest.h>
@@ -12,7 +12,7 @@
 namespace bookstore::raft {
 namespace {
 
-TEST(Describe, EveryResultOfAnInputHasASentenceOfItsOwn) {
+TEST(Describe, StepResultsHaveDistinctMessages) {
   std::set<std::string> sentences;
   for (const StepResult result :
        {StepResult::kOk, StepResult::kProposalDropped, StepResult::kConfChangeRefused,
@@ -23,13 +23,13 @@ TEST(Describe, EveryResultOfAnInputHasASentenceOfItsOwn) {
   EXPECT_EQ(sentences.size(), 7u);
 }
 
-TEST(Describe, AReadyShowsTheReadsThatMayBeAnswered) {
+TEST(Describe, ReadyListsReadStates) {
   Ready ready;
   ready.read_states = {{7, Payload("ab")}, {8, Payload("c")}};
   EXPECT_EQ(describe(ready), "Ready MustSync=false:\nReadStates [{7 [97 98]} {8 [99]}]\n");
 }
 
-TEST(Options, AWindowOfFewerBytesThanOneAppendIsRefused) {
+TEST(Options, RejectsInflightBytesBelowAppendBytes) {
   Options options;
   options.id = 1;
   EXPECT_EQ(options.problem(), "");
@@ -37,7 +37,7 @@ TEST(Options, AWindowOfFewerBytesThanOneAppendIsRefused) {
   EXPECT_NE(options.problem().find("max_inflight_bytes"), std::string::npos);
 }
 
-TEST(Candidate, DropsReadsBecauseNobodyLeads) {
+TEST(Candidate, DropsReadsWithoutLeader) {
   MemoryStorage storage(ConfState{{1, 2, 3}, {}, {}, {}, false});
   base::SeededRandom random(1);
   Options options;

@@ -1,5 +1,5 @@
-// Elections: paper §5.2 and §5.4.1; leader stickiness and CheckQuorum: thesis §4.2.3, §6.2;
-// PreVote: thesis §9.6; leadership transfer: thesis §3.10.
+// Leader election (paper §5.2, §5.4.1), leader stickiness and CheckQuorum (thesis §4.2.3, §6.2),
+// PreVote (thesis §9.6) and leader transfer (thesis §3.10).
 #include "base/check.h"
 #include "raft/core.h"
 
@@ -22,7 +22,7 @@ void Core::tick_leader() {
   if (election_elapsed_ >= options_.election_ticks) {
     election_elapsed_ = 0;
     if (options_.check_quorum) check_quorum();
-    // The transferee had its time: we go on leading.
+    // Abort a leader transfer that did not finish within an election timeout.
     if (role_ == Role::kLeader) transferee_ = kNobody;
   }
   if (role_ != Role::kLeader || heartbeat_elapsed_ < options_.heartbeat_ticks) return;
@@ -30,7 +30,7 @@ void Core::tick_leader() {
   broadcast_heartbeat(reads_.newest_round());
 }
 
-// A leader that has not heard of a quorum for an election timeout is none any more.
+// Steps down unless a quorum has responded within the last election timeout.
 void Core::check_quorum() {
   if (!tracker_.quorum_active()) become_follower(term_, kNobody);
   for (auto& [peer, progress] : tracker_.progress()) {
@@ -50,7 +50,7 @@ bool Core::promotable() const {
 
 void Core::hup(Election election) {
   if (role_ == Role::kLeader || !promotable()) return;
-  // A change that is committed and not applied would let us count votes of the old configuration.
+  // With a committed but unapplied change, votes would be counted in the old configuration.
   if (log_.has_unapplied_conf_change()) return;
   run_for(election);
 }
@@ -62,7 +62,7 @@ void Core::run_for(Election election) {
   const EntryId last = log_.last_id();
   for (const NodeId voter : tracker_.config().voters.all()) {
     if (voter == id()) {
-      // Our own vote counts once it is durable, like everybody's.
+      // The node's own vote, like any other, counts only once it is durable.
       send({.type = asking ? MessageType::kPreVoteResp : MessageType::kVoteResp,
             .to = voter,
             .term = term});
@@ -82,31 +82,33 @@ bool Core::in_lease() const {
   return options_.check_quorum && lead_ != kNobody && election_elapsed_ < options_.election_ticks;
 }
 
-// Nobody leads, so nobody else will tell that a change of the configuration is committed; and in
-// the old one an election may need members that are gone, or that refuse us for entries that were
-// never committed (etcd#12359).
+// Advances the commit index from a vote request or response. Without a leader, this is the only way
+// to learn that a configuration change is committed. An election in the old configuration may need
+// members that are down, or that reject this node because they hold entries that were never
+// committed (etcd#12359).
 void Core::learn_commit(const Message& message) {
   if (role_ == Role::kLeader || !log_.holds(message.known_commit)) return;
   log_.commit_to(message.known_commit.index);
-  // Votes of a configuration that is over count no more.
+  // Abandon the election, because its votes belong to a superseded configuration.
   if (role_ != Role::kFollower && log_.has_unapplied_conf_change()) {
     become_follower(term_, kNobody);
   }
 }
 
-// A learner votes too: it may be a voter already and not know it yet, and without it there might be
-// no leader that could tell it.
+// Learners vote too. A learner may have been promoted without having applied the change yet, and no
+// leader might be electable without its vote.
 void Core::answer_vote_request(const Message& message) {
   const bool asking = message.type == MessageType::kPreVote;
   const bool free = vote_ == message.from || (vote_ == kNobody && lead_ == kNobody) ||
                     (asking && message.term > term_);
   const bool up_to_date = log_.is_up_to_date({message.log_term, message.index});
-  // In doubt we may have acknowledged more than our log shows.
+  // During log repair, this node may have acknowledged entries that its log no longer holds.
   const bool granted = free && up_to_date && !in_doubt();
   learn_commit(message);
-  // Before the first election there is no term to refuse with: a pre-vote stays unanswered.
+  // A rejection must carry a term, and there is none before the first election, so drop the
+  // request.
   if (!granted && term_ == 0) return;
-  // A grant speaks of the term that was asked about; a refusal brings ours.
+  // A grant carries the requested term; a rejection carries this node's term.
   send({.type = asking ? MessageType::kPreVoteResp : MessageType::kVoteResp,
         .to = message.from,
         .term = granted ? message.term : term_,
@@ -126,7 +128,7 @@ StepResult Core::step_candidate(Message& message) {
     case MessageType::kAppend:
     case MessageType::kHeartbeat:
     case MessageType::kSnapshot:
-      // Somebody else won this term (paper §5.2).
+      // Another node won the election for this term (paper §5.2).
       become_follower(message.term, message.from);
       return step_follower(message);
     case MessageType::kVoteResp:
@@ -154,8 +156,9 @@ void Core::take_vote(const Message& message) {
       if (role_ == Role::kPreCandidate) {
         run_for(Election::kVote);
       } else if (tracker_.has_vote_of(id())) {
-        // A quorum of others may be faster than our disk. If we led then and died, we would know
-        // nothing of this term, be elected in it again and write other entries under its number.
+        // Wait for the node's own vote to be durable, even if a quorum of peers has responded.
+        // Otherwise it could lead, crash, restart without a record of this term, win the same term
+        // again and write different entries in it.
         become_leader();
         broadcast_append();
       }

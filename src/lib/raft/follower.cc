@@ -1,4 +1,4 @@
-// The follower's side of replication (paper §5.3) and snapshots (§7).
+// Follower side of log replication (paper §5.3) and snapshot installation (§7).
 #include <algorithm>
 
 #include "base/check.h"
@@ -30,7 +30,8 @@ StepResult Core::step_follower(Message& message) {
       }
       return StepResult::kOk;
     case MessageType::kTimeoutNow:
-      // Never with PreVote: the leader itself asked, nobody was cut off.
+      // Skip PreVote: the leader requested this election, so the node is not rejoining after a
+      // partition.
       hup(Election::kTransfer);
       return StepResult::kOk;
     case MessageType::kForgetLeader:
@@ -49,8 +50,9 @@ StepResult Core::forward_to_leader(Message& message, StepResult otherwise) {
   return StepResult::kOk;
 }
 
-// Lets us grant (pre-)votes at once when we know that the leader is dead. The term stays. With
-// lease reads the leader counts on our silence, so we keep it.
+// Clears the leader without changing the term, so that the node can grant votes and pre-votes
+// immediately when the leader is known to be down. Does nothing with lease reads, where the leader
+// relies on followers not voting during its lease.
 void Core::forget_leader() {
   if (options_.read_mode != ReadMode::kLease) lead_ = kNobody;
 }
@@ -63,8 +65,8 @@ void Core::handle_append(const Message& message) {
                  log_.follow({message.log_term, message.index}, message.entries, message.commit)) {
     reply.index = *last;
   } else {
-    // Where the logs may meet: the last of our entries that is not above the leader's term there,
-    // so that it skips whole terms of ours at once (paper §5.3, end).
+    // The hint is the last local entry whose term does not exceed the leader's term at that index.
+    // It lets the leader skip whole conflicting terms at once (paper §5.3, last part).
     const EntryId meeting =
         log_.last_not_above(std::min(message.index, log_.last_index()), message.log_term);
     reply.index = message.index;
@@ -73,7 +75,8 @@ void Core::handle_append(const Message& message) {
     reply.log_term = meeting.term;
   }
   if (in_doubt()) {
-    // A late acknowledgement from before the damage may have convinced the leader again.
+    // A delayed acknowledgement from before the corruption may have raised the leader's match index
+    // again, so repeat the repair request.
     if (reply.reject) ask(message.from);
     if (!reply.reject) doubt_->confirmed(reply.index);
     dispel_doubt_if_repaired();
@@ -82,7 +85,8 @@ void Core::handle_append(const Message& message) {
 }
 
 void Core::handle_heartbeat(const Message& message) {
-  // In doubt the leader may believe that we hold more than we do.
+  // During log repair, the leader's match index may exceed the local log, so its commit index is
+  // not safe to use.
   if (!in_doubt()) log_.commit_to(message.commit);
   if (in_doubt() && !doubt_->knows_leaders_end()) ask(message.from);
   send({.type = MessageType::kHeartbeatResp, .to = message.from, .read_round = message.read_round});
@@ -95,18 +99,19 @@ void Core::handle_snapshot(const Message& message) {
   send({.type = MessageType::kAppendResp, .to = message.from, .index = ours});
 }
 
-// False when the snapshot brings nothing. It may be older than our membership: the log after it,
-// which has the change that adds us, comes next. Were it refused, it would be sent again for ever.
+// Installs the snapshot. Returns false if the log already covers it. A snapshot whose configuration
+// does not include this node is accepted, because the entry that adds the node follows it in the
+// log. Rejecting it would make the leader resend it forever.
 bool Core::restore(const SnapshotPtr& snapshot) {
   BOOKSTORE_CHECK(role_ == Role::kFollower, "term ", term_);
   if (snapshot->at.index <= log_.committed()) return false;
   if (log_.holds(snapshot->at)) {
-    // We have all of it: only the commit index is news.
+    // The log already has these entries, so only advance the commit index.
     log_.commit_to(snapshot->at.index);
     return false;
   }
   log_.restore(snapshot);
-  // The configuration is the snapshot's, whatever we believed before (openraft#1808).
+  // The snapshot's configuration replaces the current one entirely (openraft#1808).
   tracker_ = Tracker(Inflights(options_.max_inflight_messages, options_.max_inflight_bytes));
   switch_to(Changer(tracker_, log_.last_index()).restore(snapshot->config));
   return true;

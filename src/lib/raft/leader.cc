@@ -1,4 +1,4 @@
-// The leader's side: proposals, acknowledgements (paper §5.3) and handing over (thesis §3.10).
+// Leader side of proposals and acknowledgements (paper §5.3), and leader transfer (thesis §3.10).
 #include "base/check.h"
 #include "raft/core.h"
 
@@ -9,8 +9,8 @@ StepResult Core::step_leader(Message& message) {
   if (message.type == MessageType::kReadIndex) return handle_read_request(message);
   const bool rival =
       message.type == MessageType::kAppend || message.type == MessageType::kHeartbeat;
-  BOOKSTORE_CHECK(!rival, message.from, " leads in our term ", term_,
-                  ": a member has lost what it had stored");
+  BOOKSTORE_CHECK(!rival, message.from, " is a second leader in term ", term_,
+                  ": a member has lost persistent state");
   Progress* peer = tracker_.find(message.from);
   if (peer == nullptr) return StepResult::kOk;
   switch (message.type) {
@@ -30,8 +30,8 @@ StepResult Core::step_leader(Message& message) {
 }
 
 StepResult Core::propose(std::vector<Entry>& entries) {
-  BOOKSTORE_CHECK(!entries.empty(), "a proposal of nothing");
-  // Removed, or handing over: whatever we append now might be lost.
+  BOOKSTORE_CHECK(!entries.empty(), "proposal has no entries");
+  // If this leader was removed or is transferring leadership, new entries might be lost.
   if (tracker_.find(id()) == nullptr || transferee_ != kNobody) return StepResult::kProposalDropped;
   StepResult result = StepResult::kOk;
   for (size_t i = 0; i < entries.size(); ++i) {
@@ -51,7 +51,8 @@ StepResult Core::propose(std::vector<Entry>& entries) {
   return result;
 }
 
-// False when too much is uncommitted already.
+// Assigns term and indexes to `entries` and appends them. Returns false, without appending, if
+// max_uncommitted_bytes would be exceeded.
 bool Core::append_own(std::vector<Entry>& entries) {
   Index index = log_.last_index();
   for (Entry& entry : entries) {
@@ -60,7 +61,7 @@ bool Core::append_own(std::vector<Entry>& entries) {
   }
   if (!grow_uncommitted(payload_bytes(entries))) return false;
   log_.append(entries);
-  // We are one of those who must hold it: we count once it is durable here.
+  // The leader counts towards the quorum only once the entries are durable locally.
   send({.type = MessageType::kAppendResp, .to = id(), .index = index});
   return true;
 }
@@ -72,7 +73,8 @@ void Core::handle_append_resp(const Message& message, Progress& peer) {
 
 void Core::handle_rejection(const Message& message, Progress& peer) {
   Index hint = message.reject_hint;
-  // The follower's log has at most log_term up to the hint: skip all of ours above it.
+  // The follower's entries up to the hint have terms of at most log_term, so skip all local entries
+  // with a higher term.
   if (message.log_term > 0) hint = log_.last_not_above(hint, message.log_term).index;
   if (!peer.decrease(message.index, hint)) return;
   if (peer.state() == ProgressState::kReplicate) peer.become_probe();
@@ -80,7 +82,8 @@ void Core::handle_rejection(const Message& message, Progress& peer) {
 }
 
 void Core::handle_acknowledgement(const Message& message, Progress& peer) {
-  // Also what we knew brings a probed follower back (heartbeat_resp_recovers_from_probing).
+  // An acknowledgement of the current match index also ends probing (etcd's
+  // heartbeat_resp_recovers_from_probing).
   const bool news = peer.update(message.index) ||
                     (peer.match() == message.index && peer.state() == ProgressState::kProbe);
   if (!news) return;
@@ -89,12 +92,12 @@ void Core::handle_acknowledgement(const Message& message, Progress& peer) {
   } else if (peer.state() == ProgressState::kReplicate) {
     peer.free_inflights(message.index);
   } else if (peer.match() + 1 >= log_.first_index()) {
-    // However it got there, our log goes on from where it is: no need for the snapshot.
+    // The follower can be caught up from the log, so the snapshot is no longer needed.
     peer.become_probe();
     peer.become_replicate();
   } else if (peer.match() >= peer.pending_snapshot()) {
-    // The snapshot arrived, but meanwhile our log begins behind it: send a newer one at once, not
-    // only when somebody reports that this one is over.
+    // The snapshot arrived, but the log has since been compacted past it. Probe now so that a newer
+    // snapshot is sent without waiting for report_snapshot().
     peer.become_probe();
   }
   if (maybe_commit()) {
@@ -104,7 +107,7 @@ void Core::handle_acknowledgement(const Message& message, Progress& peer) {
     send_append(message.from);
   }
   if (message.from == id()) return;
-  // There may be room for several messages now.
+  // The in-flight window may now have room for several messages.
   while (maybe_send_append(message.from, false)) {
   }
   if (message.from == transferee_ && peer.match() == log_.last_index()) {
@@ -115,7 +118,8 @@ void Core::handle_acknowledgement(const Message& message, Progress& peer) {
 void Core::handle_heartbeat_resp(const Message& message, Progress& peer) {
   peer.recently_active = true;
   peer.resume_appends();
-  // An append even to a full window: if all in it were lost, its refusal frees the follower.
+  // Send an append even if the window is full. If all in-flight messages were lost, the follower's
+  // rejection restarts replication.
   if (peer.match() < log_.last_index() || peer.state() == ProgressState::kProbe) {
     send_append(message.from);
   }
@@ -130,7 +134,7 @@ void Core::handle_transfer(NodeId to, const Progress& peer) {
   if (peer.is_learner || transferee_ == to) return;
   transferee_ = kNobody;
   if (to == id()) return;
-  // It has one election timeout from now on.
+  // The transfer must finish within one election timeout.
   election_elapsed_ = 0;
   transferee_ = to;
   if (peer.match() == log_.last_index()) {
@@ -146,7 +150,7 @@ void Core::send_timeout_now(NodeId to) {
 
 void Core::report_unreachable(NodeId peer) {
   Progress* progress = role_ == Role::kLeader ? tracker_.find(peer) : nullptr;
-  // What was sent ahead is probably lost: ask what arrived.
+  // The pipelined appends were probably lost, so go back to probing.
   if (progress != nullptr && progress->state() == ProgressState::kReplicate) {
     progress->become_probe();
   }
@@ -157,7 +161,8 @@ void Core::report_snapshot(NodeId peer, bool arrived) {
   if (progress == nullptr || progress->state() != ProgressState::kSnapshot) return;
   if (!arrived) progress->snapshot_failed();
   progress->become_probe();
-  // Arrived: its acknowledgement tells the rest. Failed: the next heartbeat is soon enough.
+  // After a success, wait for the follower's acknowledgement. After a failure, wait for the next
+  // heartbeat before retrying.
   progress->pause_appends();
 }
 

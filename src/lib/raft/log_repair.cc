@@ -31,7 +31,7 @@ bool Doubt::everybody_lost(NodeId self, const JointVoters& voters) const {
 }
 
 std::string Doubt::to_string() const {
-  return absl::StrCat("entries after ", after_, " of this copy may be lost");
+  return absl::StrCat("entries after ", after_, " in this node's log may be lost");
 }
 
 }  // namespace bookstore::raft

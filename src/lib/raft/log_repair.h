@@ -9,38 +9,43 @@
 
 namespace bookstore::raft {
 
-// A member whose log was damaged: what it acknowledged after entry `after` may be gone from this
-// copy, or be there as it was before it was replaced. A long log is therefore no proof. While it
-// does not know better the member neither votes nor campaigns, lest a committed entry lose its
-// quorum. It knows better once a leader has said where its own log ends, and has then confirmed
-// ours up to there in the same term: that log has whatever was committed in earlier terms, and
-// whatever we can have acknowledged in this one (docs/adr/0025). A value; Core owns it.
+// LogRepair tracks the recovery of a node whose log was corrupt (docs/adr/0025). Entries that the
+// node acknowledged after index `after` may be missing, or may have reverted to entries that were
+// later overwritten, so the length of the log proves nothing. Until the repair is complete the node
+// neither grants votes nor campaigns, because a committed entry could otherwise lose its quorum.
+//
+// The repair is complete once a leader has reported its last index and, in the same term, the local
+// log durably matches the leader's up to that index. The leader's log contains every entry
+// committed in earlier terms and every entry that this node can have acknowledged in this term.
+//
+// Owned by Core. Not thread-safe.
 class Doubt {
  public:
-  // `question` tells the answers of this life from those of an earlier one, whose leader may have
-  // grown its log since.
+  // `nonce` is echoed in repair responses. It distinguishes them from responses to requests sent
+  // before a restart, whose last index may be out of date.
   Doubt(Index after, uint64_t question) : after_(after), question_(question) {}
 
   uint64_t question() const { return question_; }
 
-  // What a leader said and confirmed counts in its term only.
+  // Discards the leader's last index and the match index, which are valid for one term only.
   void new_term();
-  // The leader of our term was asked in this life, and its log ends at `last`.
+  // Records the last index that the current term's leader reported in response to this nonce.
   void leader_ends_at(Index last) { leader_last_ = last; }
   bool knows_leaders_end() const { return leader_last_.has_value(); }
-  // Our log is the leader's up to `index`.
+  // Records that the local log matches the leader's up to `index`.
   void confirmed(Index index);
-  // What we can answer for: what is certain, or confirmed in this term.
+  // Returns the last index known to be intact: `after`, or the match index of this term if higher.
   Index holds_until() const { return std::max(after_, confirmed_); }
-  // `durable`: the last entry of ours that is.
+  // Returns true if the repair is complete. `durable` is the last durable index of the local log.
   bool repaired(Index durable) const;
 
-  // A voter says whether it is in doubt itself.
+  // Records whether `voter` is repairing its own log.
   void heard(NodeId voter, bool doubts) { doubts_[voter] = doubts; }
-  // So many voters are in doubt that the others are no quorum: nobody can be elected, ever.
+  // Returns true if so many voters, including `self`, are repairing that the rest are not a quorum.
+  // No leader can then be elected without operator action.
   bool everybody_lost(NodeId self, const JointVoters& voters) const;
 
-  // "entries after 5 of this copy may be lost"
+  // Example: "entries after 5 in this node's log may be lost"
   std::string to_string() const;
 
  private:

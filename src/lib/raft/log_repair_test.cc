@@ -1,4 +1,4 @@
-// A member that lost entries: when may it take part again, and what it does until then.
+// Tests how a node that lost log entries behaves during repair, and when the repair completes.
 #include "raft/log_repair.h"
 
 #include <gtest/gtest.h>
@@ -11,18 +11,18 @@ namespace {
 
 const JointVoters kThree{{1, 2, 3}, {}};
 
-TEST(Doubt, IsOverOnceWeDurablyHoldALeadersWholeLog) {
+TEST(LogRepair, CompletesWhenLeadersLogIsDurable) {
   Doubt doubt(5, 77);
   doubt.confirmed(9);
-  EXPECT_FALSE(doubt.repaired(9)) << "where the leader's log ends is not known";
+  EXPECT_FALSE(doubt.repaired(9)) << "the leader's last index is unknown";
   doubt.leader_ends_at(10);
-  EXPECT_FALSE(doubt.repaired(20)) << "20 entries are there, 9 of them are the leader's";
+  EXPECT_FALSE(doubt.repaired(20)) << "only 9 of the 20 entries match the leader's";
   doubt.confirmed(10);
-  EXPECT_FALSE(doubt.repaired(9)) << "the last one is not durable yet";
+  EXPECT_FALSE(doubt.repaired(9)) << "the last entry is not durable yet";
   EXPECT_TRUE(doubt.repaired(10));
 }
 
-TEST(Doubt, WhatTheLeaderOfAnEarlierTermSaidCountsNoMore) {
+TEST(LogRepair, NewTermDiscardsProgress) {
   Doubt doubt(5, 77);
   doubt.leader_ends_at(6);
   doubt.confirmed(6);
@@ -32,7 +32,7 @@ TEST(Doubt, WhatTheLeaderOfAnEarlierTermSaidCountsNoMore) {
   EXPECT_FALSE(doubt.repaired(7));
 }
 
-TEST(Doubt, WhereAQuorumIsDamagedNobodyCanBeElected) {
+TEST(LogRepair, DetectsLostQuorum) {
   Doubt doubt(5, 77);
   doubt.heard(3, false);
   EXPECT_FALSE(doubt.everybody_lost(1, kThree));
@@ -40,8 +40,8 @@ TEST(Doubt, WhereAQuorumIsDamagedNobodyCanBeElected) {
   EXPECT_TRUE(doubt.everybody_lost(1, kThree));
 }
 
-// One member of three whose log was found damaged: entries 1 to 3 are certain. Entries 4 and 5 of
-// term 1 are there, but what is lost may have replaced them.
+// One of three nodes, with a corrupt log. Entries 1 to 3 are intact. Entries 4 and 5 of term 1 are
+// present, but the lost records may have overwritten them.
 class Damaged : public testing::Test {
  protected:
   Damaged() : storage_(ConfState{{1, 2, 3}, {}, {}, {}, false}) {
@@ -56,7 +56,7 @@ class Damaged : public testing::Test {
     process();
   }
 
-  // Writes what there is to write; what is sent.
+  // Persists and advances every pending Ready. Returns the messages sent.
   std::vector<Message> process() {
     std::vector<Message> sent;
     while (node_->has_ready()) {
@@ -109,15 +109,15 @@ class Damaged : public testing::Test {
   std::optional<Node> node_;
 };
 
-TEST_F(Damaged, ItRefusesItsVoteEvenToALongerLog) {
+TEST_F(Damaged, RejectsVoteEvenForLongerLog) {
   const auto sent = step(vote_request(100));
   ASSERT_EQ(sent.size(), 1u);
   EXPECT_EQ(sent[0].type, MessageType::kVoteResp);
   EXPECT_TRUE(sent[0].reject);
 }
 
-// Found by seed 8823 of the simulator: a refusal carries our term, and there was none.
-TEST(Doubt, BeforeTheFirstElectionAPreVoteIsNotAnswered) {
+// Regression test for simulator seed 8823: a rejection must carry a term, but the node had none.
+TEST(LogRepair, DropsPreVoteBeforeFirstElection) {
   base::SeededRandom random(1);
   const MemoryStorage storage(ConfState{{1, 2, 3}, {}, {}, {}, false});
   Node node(Options{.id = 1, .lost_after = 0}, storage, random);
@@ -127,7 +127,7 @@ TEST(Doubt, BeforeTheFirstElectionAPreVoteIsNotAnswered) {
   EXPECT_FALSE(node.has_ready() && !node.ready().messages.empty());
 }
 
-TEST_F(Damaged, ItAsksInsteadOfCampaigning) {
+TEST_F(Damaged, SendsRepairRequestsInsteadOfCampaigning) {
   std::vector<Message> sent;
   for (int i = 0; i < 40 && sent.empty(); ++i) {
     node_->tick();
@@ -140,22 +140,22 @@ TEST_F(Damaged, ItAsksInsteadOfCampaigning) {
   EXPECT_TRUE(process().empty());
 }
 
-TEST_F(Damaged, ItTellsALeaderThatWhatItAcknowledgedIsGoneAndAsksWhereItsLogEnds) {
+TEST_F(Damaged, SendsRepairRequestOnHeartbeatUntilLeaderResponds) {
   const auto sent = step(heartbeat());
   ASSERT_EQ(sent.size(), 2u);
   EXPECT_EQ(sent[0].type, MessageType::kDoubt);
   EXPECT_EQ(sent[0].index, 3u);
   EXPECT_EQ(sent[1].type, MessageType::kHeartbeatResp);
   step(leader_ends_at(6));
-  EXPECT_EQ(step(heartbeat()).size(), 1u) << "it has its answer";
+  EXPECT_EQ(step(heartbeat()).size(), 1u) << "the repair request is not repeated";
 }
 
-TEST_F(Damaged, AHeartbeatOfALeaderThatBelievesItIntactCommitsNothing) {
+TEST_F(Damaged, IgnoresCommitIndexInHeartbeat) {
   step(heartbeat());
   EXPECT_EQ(node_->core().log().committed(), 3u);
 }
 
-TEST_F(Damaged, ALeaderThatBringsItItsWholeLogMakesItAVoterAgain) {
+TEST_F(Damaged, VotesAgainAfterReceivingLeadersWholeLog) {
   step(heartbeat());
   step(leader_ends_at(6));
   step(append(3, 1, 2));
@@ -163,33 +163,33 @@ TEST_F(Damaged, ALeaderThatBringsItItsWholeLogMakesItAVoterAgain) {
   step(append(5, 3, 1));
   EXPECT_FALSE(node_->core().doubt().has_value());
   Message request = vote_request(100);
-  request.by_transfer = true;  // or it would heed the leader it has just heard
+  request.by_transfer = true;  // Bypasses the leader lease.
   const auto sent = step(request);
   ASSERT_EQ(sent.size(), 1u);
   EXPECT_FALSE(sent[0].reject);
 }
 
-// Its log reaches as far as the leader's from the start, with entries that were replaced in the
-// part that is lost: were its length a proof, it would vote for a node that lacks entry 4 of
-// term 2.
-TEST_F(Damaged, AsManyEntriesAsTheLeaderHasAreNoProof) {
+// The local log is as long as the leader's from the start, but holds entries that the lost records
+// overwrote. If length were enough, the node would vote for a candidate that lacks entry 4 of term
+// 2.
+TEST_F(Damaged, EqualLogLengthDoesNotCompleteRepair) {
   step(heartbeat());
   step(leader_ends_at(5));
   step(append(3, 1, 0));
-  EXPECT_TRUE(node_->core().doubt().has_value()) << "confirmed up to 3 only";
+  EXPECT_TRUE(node_->core().doubt().has_value()) << "the logs match only up to index 3";
   step(append(3, 1, 2));
   EXPECT_FALSE(node_->core().doubt().has_value());
   EXPECT_EQ(node_->core().log().term(5), 3u);
 }
 
-TEST_F(Damaged, OnlyTheLeaderOfItsTermAndAnAnswerToThisLifesQuestionCount) {
+TEST_F(Damaged, IgnoresResponseWithWrongNonceOrNotFromCurrentLeader) {
   step(heartbeat());
   step(append(3, 1, 2));
   Message other_life = leader_ends_at(4);
   other_life.read_round ^= 1;
   step(other_life);
   Message no_leader = leader_ends_at(4);
-  no_leader.log_term = 0;  // it may have forgotten at a restart what it sent as one
+  no_leader.log_term = 0;  // A non-leader may have lost, in a restart, entries that it sent.
   step(no_leader);
   Message earlier_term = leader_ends_at(4);
   earlier_term.log_term = 2;
@@ -199,30 +199,30 @@ TEST_F(Damaged, OnlyTheLeaderOfItsTermAndAnAnswerToThisLifesQuestionCount) {
   EXPECT_FALSE(node_->core().doubt().has_value());
 }
 
-TEST_F(Damaged, ItAnswersThatItDoubtsItself) {
+TEST_F(Damaged, RepairResponseReportsOwnRepair) {
   const auto sent = step({.type = MessageType::kDoubt, .from = 3, .to = 1});
   ASSERT_EQ(sent.size(), 1u);
   EXPECT_EQ(sent[0].type, MessageType::kDoubtResp);
   EXPECT_EQ(sent[0].index, 5u);
-  EXPECT_EQ(sent[0].log_term, 0u) << "it leads nobody";
+  EXPECT_EQ(sent[0].log_term, 0u) << "the node is not a leader";
   EXPECT_TRUE(sent[0].reject);
 }
 
-// An acknowledgement from before the damage, late on its way, convinces the leader again that the
-// member holds everything: it has to hear once more that this is over.
-TEST_F(Damaged, ItTellsTheLeaderAgainWhenThatCountsOnWhatIsGone) {
+// A delayed acknowledgement from before the corruption raises the leader's match index again, so
+// the node must repeat its repair request.
+TEST_F(Damaged, RepeatsRepairRequestWhenRejectingAppend) {
   step(heartbeat());
   step(leader_ends_at(9));
   step(append(3, 1, 1));
   const auto sent = step(append(8, 3, 1));
   ASSERT_EQ(sent.size(), 2u);
   EXPECT_EQ(sent[0].type, MessageType::kDoubt);
-  EXPECT_EQ(sent[0].index, 4u) << "what it has been sent since, it holds";
+  EXPECT_EQ(sent[0].index, 4u) << "entries received since the corruption are intact";
   EXPECT_TRUE(sent[1].reject);
 }
 
-// The leader's side.
-TEST(DamagedFollower, ItsAcknowledgementsAreForgottenAndItIsProbedFromWhereItIsCertain) {
+// Covers the leader's side of the repair.
+TEST(LogRepair, LeaderResetsMatchAndProbesFromIntactIndex) {
   base::SeededRandom random(1);
   MemoryStorage storage(ConfState{{1, 2}, {}, {}, {}, false});
   Node leader(Options{.id = 1, .pre_vote = false}, storage, random);

@@ -1,16 +1,16 @@
-// Configuration changes: paper §6, thesis §4. They take effect when they are applied.
+// Configuration changes (paper §6, thesis §4). A change takes effect when it is applied.
 #include "base/check.h"
 #include "raft/core.h"
 
 namespace bookstore::raft {
 
-// Why a proposed change may not enter the log now; empty when it may.
+// Returns the reason why `change` cannot be appended now, or an empty string if it can.
 std::string Core::refusal(const ConfChange& change) const {
   const bool joint = tracker_.config().voters.joint();
   if (pending_conf_index_ > log_.applied()) return "possible unapplied conf change";
   if (joint && !change.changes.empty()) return "must transition out of joint config first";
   if (!joint && change.changes.empty()) return "not in joint state; refusing empty conf change";
-  // Nothing that changes the configuration is unapplied, so this is the one the change will meet.
+  // No change is pending, so `change` will be applied to the current configuration.
   const ChangeResult result = Changer(tracker_, log_.last_index()).apply(change);
   const auto* refused = std::get_if<std::string>(&result);
   return refused == nullptr ? "" : *refused;
@@ -18,7 +18,7 @@ std::string Core::refusal(const ConfChange& change) const {
 
 ConfState Core::apply_conf_change(const ConfChange& change) {
   ChangeResult result = Changer(tracker_, log_.last_index()).apply(change);
-  // It was judged before it entered the log, by the same rules on every node.
+  // The leader validated the change before appending it, and every node uses the same rules.
   const auto* refused = std::get_if<std::string>(&result);
   BOOKSTORE_CHECK(refused == nullptr, *refused);
   return switch_to(std::get<ChangedConfiguration>(std::move(result)));
@@ -35,10 +35,10 @@ ConfState Core::switch_to(ChangedConfiguration to) {
   }
   if (state.voters.empty()) return state;
   if (maybe_commit()) {
-    // A smaller quorum may have more committed.
+    // A smaller quorum may have committed more entries.
     broadcast_append();
   } else {
-    // New members need not wait for a heartbeat.
+    // Probe new members now instead of waiting for the next heartbeat.
     for (const auto& [peer, progress] : tracker_.progress()) {
       if (peer != id()) maybe_send_append(peer, false);
     }
@@ -47,8 +47,9 @@ ConfState Core::switch_to(ChangedConfiguration to) {
   return state;
 }
 
-// Proposed as soon as the joint configuration is applied here, so that nobody has to stay for it. A
-// transfer under way may drop it: each further applied entry, or the next leader, tries again.
+// Proposes leaving an auto-leave joint configuration as soon as the leader has applied it, so that
+// the caller need not. If a leader transfer drops the proposal, it is retried after the next
+// applied entry or by the next leader.
 void Core::leave_joint_if_due() {
   if (role_ != Role::kLeader || !tracker_.config().auto_leave) return;
   if (log_.applied() < pending_conf_index_) return;

@@ -9,8 +9,9 @@
 
 namespace bookstore::raft {
 
-// What must survive a restart (raft paper fig. 2: currentTerm, votedFor) and the commit index,
-// which saves the restarted node the wait for its leader. Written as one record.
+// HardState is the state that must survive a restart: currentTerm and votedFor (paper fig. 2), plus
+// the commit index, which lets a restarted node apply entries without waiting for a leader. It is
+// written as one record.
 struct HardState {
   Term term = 0;
   NodeId vote = kNobody;
@@ -20,8 +21,9 @@ struct HardState {
   friend bool operator==(const HardState&, const HardState&) = default;
 };
 
+// Snapshot is the state machine's serialized state and the configuration as of one log entry.
 struct Snapshot {
-  EntryId at;  // the last entry that it stands for
+  EntryId at;  // Last included entry.
   ConfState config;
   Payload data;
 
@@ -29,59 +31,65 @@ struct Snapshot {
 };
 using SnapshotPtr = std::shared_ptr<const Snapshot>;
 
+// The comments name the Message fields that each type uses. The numeric values are part of the wire
+// format.
 enum class MessageType : uint8_t {
-  kPropose,     // to the leader: entries
-  kAppend,      // AppendEntries: entries after (log_term, index), commit
-  kAppendResp,  // holds everything up to index; or reject with reject_hint, log_term
-  kVote,        // RequestVote: the candidate's log ends at (log_term, index)
-  kVoteResp,
-  kPreVote,  // would you vote for me in term? (thesis §9.6)
-  kPreVoteResp,
-  kSnapshot,   // InstallSnapshot
-  kHeartbeat,  // commit, and the read round that its answer proves
-  kHeartbeatResp,
-  kTransferLeader,  // to the leader; from is the node that shall lead
-  kTimeoutNow,      // campaign at once (thesis §3.10)
-  kReadIndex,       // to the leader: entries[0] is the reader's context
-  kReadIndexResp,   // index, entries[0]
-  kForgetLeader,
-  kStorageAppend,  // to kAppendThread: make hard state, entries, snapshot durable, then send
-  kStorageAppendResp,
-  kStorageApply,  // to kApplyThread: apply entries, then send
-  kStorageApplyResp,
-  kDoubt,      // what I acknowledged after index may be lost: where does your log end?
-  kDoubtResp,  // at index; log_term: which it leads, or 0; reject: it is in doubt itself
+  kPropose,           // To the leader: entries.
+  kAppend,            // AppendEntries: entries after (log_term, index); commit.
+  kAppendResp,        // The log matches up to index; or reject, reject_hint and log_term.
+  kVote,              // RequestVote: the candidate's last entry is (log_term, index).
+  kVoteResp,          // reject is set if the vote is not granted.
+  kPreVote,           // Like kVote, but changes neither term nor vote (thesis §9.6).
+  kPreVoteResp,       // Like kVoteResp.
+  kSnapshot,          // InstallSnapshot: snapshot.
+  kHeartbeat,         // commit, read_round.
+  kHeartbeatResp,     // Echoes read_round.
+  kTransferLeader,    // To the leader: from is the transferee.
+  kTimeoutNow,        // Makes the transferee campaign immediately (thesis §3.10).
+  kReadIndex,         // To the leader: entries[0] holds the request context.
+  kReadIndexResp,     // index is the read index; entries[0] holds the context.
+  kForgetLeader,      // See Node::forget_leader().
+  kStorageAppend,     // To kAppendThread: persist hard state, entries and snapshot.
+  kStorageAppendResp, // The log is durable up to (log_term, index).
+  kStorageApply,      // To kApplyThread: apply entries.
+  kStorageApplyResp,  // entries were applied.
+  // Log repair request (raft/log_repair.h): the sender may have lost entries after index.
+  kDoubt,
+  // index is the sender's last index. log_term is its term if it is the leader, otherwise 0. reject
+  // is set if the sender is repairing its own log.
+  kDoubtResp,
 };
 constexpr int kMessageTypes = 21;
 
-// One message for all; which fields count is said above. The transport delivers it whole or not at
-// all, any number of times, in any order.
+// Message is the single struct for all Raft messages; MessageType lists the fields that each type
+// uses. The transport may drop, duplicate and reorder messages, but must not deliver a partial one.
 struct Message {
   MessageType type = MessageType::kPropose;
   NodeId from = kNobody;
   NodeId to = kNobody;
-  Term term = 0;  // 0: has none (local, proposals, reads)
+  Term term = 0;  // 0 for local messages, proposals, reads and repair messages.
   Term log_term = 0;
   Index index = 0;
   std::vector<Entry> entries;
   Index commit = 0;
-  NodeId vote = kNobody;  // kStorageAppend: of the hard state
+  NodeId vote = kNobody;  // kStorageAppend: the hard state's vote.
   bool reject = false;
   Index reject_hint = 0;
-  bool by_transfer = false;  // votes: the leader asked for this election
-  uint64_t read_round = 0;   // heartbeats: 0 proves no read; doubts: which question
-  EntryId known_commit;      // votes: the last entry that the sender knows to be committed
+  bool by_transfer = false;  // Vote requests: the election is part of a leader transfer.
+  uint64_t read_round = 0;  // Heartbeats: ReadIndex round, or 0. Repair messages: the nonce.
+  EntryId known_commit;  // Vote requests and responses: the sender's last committed entry.
   SnapshotPtr snapshot;
-  std::vector<Message> responses;  // kStorage…: to be sent once the work is done, in this order
+  std::vector<Message> responses;  // Storage requests: sent, in order, once the work is done.
 };
 
-// What no peer of ours can have sent: votes and appends without a term, entries that do not follow
-// each other, a snapshot whose configuration contradicts itself. Node::step drops it.
+// Returns true if no correct peer can have sent `message`: a required term is missing, a proposal
+// is empty, entries are not consecutive, or a snapshot is missing or has an invalid configuration.
+// Node::step drops such messages.
 bool is_malformed(const Message& message);
 
-// Comes from storage threads only, never over the network.
+// Returns true for messages to and from the storage threads, which never cross the network.
 bool is_local(MessageType type);
-// Answers something the sender asked us as a member.
+// Returns true for responses from peers, which Node::step accepts only from members.
 bool is_response(MessageType type);
 
 }  // namespace bookstore::raft

@@ -69,7 +69,7 @@ Ready Node::ready() {
 }
 
 void Node::ready(Ready* out) {
-  BOOKSTORE_CHECK(!advancing_, "the last Ready was not advanced");
+  BOOKSTORE_CHECK(!advancing_, "ready() called again before advance()");
   Ready& ready = *out;
   const Unstable& unstable = core_.log().unstable();
   const auto next = unstable.next_entries();
@@ -124,8 +124,8 @@ void Node::accept(const Ready& ready) {
 }
 
 void Node::advance() {
-  BOOKSTORE_CHECK(!core_.options().asynchronous_writes, "the storage threads advance this node");
-  BOOKSTORE_CHECK(advancing_, "nothing was handed out");
+  BOOKSTORE_CHECK(!core_.options().asynchronous_writes, "advance() must not be called with asynchronous writes");
+  BOOKSTORE_CHECK(advancing_, "advance() called without ready()");
   advancing_ = false;
   for (Message& message : steps_on_advance_) core_.step(std::move(message));
   steps_on_advance_.clear();
@@ -144,7 +144,8 @@ Message Node::storage_append(const Ready& ready, std::vector<Message> responses)
   message.entries = ready.entries;
   message.snapshot = ready.snapshot;
   message.responses = std::move(responses);
-  // Last: a leader handles its own acknowledgement while the entries are still in memory.
+  // This response goes last, so that a leader handles its own acknowledgement while the entries are
+  // still in the unstable log.
   if (needs_storage_append_resp(ready)) message.responses.push_back(storage_append_resp(ready));
   return message;
 }
@@ -153,9 +154,10 @@ bool Node::needs_storage_append_resp(const Ready& ready) const {
   return !core_.log().unstable().empty() || ready.snapshot != nullptr;
 }
 
-// Names the end of the log, not of this write, with our term: an answer that comes after the term
-// has changed is dropped, because an entry with the same index and term as one of ours may by then
-// have been overwritten and written again (ABA).
+// Builds the response to a storage append. It identifies the last entry of the log, not of this
+// write, and carries the current term. A response from an earlier term is dropped, because an entry
+// with the same index and term may have been overwritten and appended again in between (ABA
+// problem).
 Message Node::storage_append_resp(const Ready& ready) const {
   Message message{.type = MessageType::kStorageAppendResp,
                   .from = kAppendThread,

@@ -6,48 +6,66 @@
 
 namespace bookstore::raft {
 
-// One member of a Raft group, without its disk, network and clock. The owner feeds it ticks,
-// messages and proposals, and does what ready() says (raft/ready.h has the order). One thread.
-// The storage must outlive the node and must not change but through what ready() asks for.
+// Node is one member of a Raft cluster, without disk, network or clock; it corresponds to RawNode
+// in etcd-io/raft. The application feeds it ticks, messages and proposals, and processes each Ready
+// in the order given in raft/ready.h.
+//
+// Not thread-safe.
 class Node {
  public:
+  // `storage` and `random` must outlive the node. Only the writes requested by ready() may change
+  // the log and hard state in `storage`. CHECK-fails if `options` is invalid.
   Node(const Options& options, const Storage& storage, base::Random& random);
 
+  // Advances the logical clock by one tick.
   void tick() { core_.tick(); }
+  // Starts an election, unless the node is already the leader or is not eligible.
   void campaign() { core_.campaign(); }
+  // Proposes one entry. A follower forwards it to the leader. kOk does not guarantee that the entry
+  // will be committed.
   [[nodiscard]] StepResult propose(std::string_view data);
-  // Several entries that share one append.
+  // Proposes one or more entries as a batch.
   [[nodiscard]] StepResult propose(std::vector<Entry> entries);
+  // Proposes a configuration change. It takes effect in apply_conf_change().
   [[nodiscard]] StepResult propose_conf_change(const ConfChange& change,
                                                EntryKind kind = EntryKind::kConfChangeV2);
-  // A linearizable read: `context` comes back in Ready::read_states, here, once it is safe.
+  // Requests a linearizable read. Once the read index is confirmed, `context` is returned in this
+  // node's Ready::read_states. The request may be lost, so the caller needs a timeout.
   [[nodiscard]] StepResult read_index(std::string_view context);
-  // From the network or a storage thread.
+  // Processes a message from a peer or a storage thread.
   [[nodiscard]] StepResult step(Message message);
 
+  // Starts a leader transfer to `to` (thesis §3.10). It is aborted after an election timeout.
   void transfer_leadership(NodeId to);
+  // Makes a follower forget its leader so that it can vote immediately. Ignored with lease reads.
   void forget_leader();
+  // Reports that a message could not be sent to `peer`. The leader goes back to probing it.
   void report_unreachable(NodeId peer) { core_.report_unreachable(peer); }
+  // Reports the outcome of a snapshot transfer. Replication to `peer` is paused until this call or
+  // an acknowledgement.
   void report_snapshot(NodeId peer, bool arrived) { core_.report_snapshot(peer, arrived); }
-  // Whoever applies an entry that changes the configuration calls this once. The result belongs
-  // into the next snapshot. A change that the application refuses is passed with node ids 0.
+  // Applies a committed configuration change. Call it once for each such entry, and store the
+  // result in the next snapshot. To reject a change, pass it with its node ids set to 0.
   ConfState apply_conf_change(const ConfChange& change) { return core_.apply_conf_change(change); }
 
+  // Returns true if ready() would return any work.
   bool has_ready() const;
-  // Hands over everything that is to be done; it will not be handed over again. What `ready` held
-  // is gone but for its vectors' memory, so an owner that keeps one allocates little.
+  // Moves all pending work into `*ready`; each item is returned only once. Overwrites the previous
+  // contents but keeps the vectors' capacity, so reusing one Ready avoids allocations.
   void ready(Ready* ready);
   Ready ready();
-  // All of the last ready() is durable and applied. Not with asynchronous writes.
+  // Reports that the last Ready has been persisted and applied. Must not be called with
+  // asynchronous writes.
   void advance();
 
-  // For scripts that need to know when a node will campaign.
+  // Overrides the randomized election timeout until the next reset. For deterministic tests.
   void set_election_timeout(int ticks) { core_.set_election_timeout(ticks); }
   const Core& core() const { return core_; }
 
  private:
-  // Entries may be applied before they are durable here: a quorum has them. But not when they are
-  // written asynchronously, lest the state machine be ahead of the log after a crash.
+  // Committed entries may be applied before they are durable locally, because a quorum has them.
+  // This is disabled with asynchronous writes, where the state machine could be ahead of the log
+  // after a crash.
   bool apply_unstable() const { return !core_.options().asynchronous_writes; }
   void accept(const Ready& ready);
   Message storage_append(const Ready& ready, std::vector<Message> responses) const;
@@ -56,10 +74,11 @@ class Node {
   Message storage_apply(const Ready& ready) const;
 
   Core core_;
-  SoftState soft_state_;  // as last handed out
+  SoftState soft_state_;  // As of the last Ready.
   HardState hard_state_;
 
-  // Synchronous writes: what advance() does. Invariant: advancing_ from ready() to advance().
+  // Work deferred to advance() with synchronous writes. Invariant: advancing_ is true between
+  // ready() and advance().
   bool advancing_ = false;
   std::vector<Message> steps_on_advance_;
   Index applied_on_advance_ = 0;

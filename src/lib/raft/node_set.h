@@ -8,8 +8,8 @@
 
 namespace bookstore::raft {
 
-// A small ordered set of node ids. Order is part of the contract: peers are always visited by
-// ascending id, so that the same input gives the same output.
+// NodeSet is a small sorted set of node ids, used for voters and learners. Iteration is always in
+// ascending order, which keeps the Raft core deterministic. Not thread-safe.
 class NodeSet {
  public:
   NodeSet() = default;
@@ -25,13 +25,13 @@ class NodeSet {
   auto end() const { return ids_.end(); }
   const std::vector<NodeId>& ids() const { return ids_; }
 
-  // "(1 2 3)"
+  // Example: "(1 2 3)"
   std::string to_string() const;
 
   friend bool operator==(const NodeSet&, const NodeSet&) = default;
 
  private:
-  std::vector<NodeId> ids_;  // Invariant: ascending, without repeats.
+  std::vector<NodeId> ids_;  // Invariant: strictly ascending.
 };
 
 }  // namespace bookstore::raft

@@ -18,7 +18,7 @@ ConfState voters(std::vector<NodeId> ids) {
   return {std::move(ids), {}, {}, {}, false};
 }
 
-// Writes, applies and advances until the node is quiet; what it sent to others.
+// Persists and advances until the node has no more work. Returns the messages sent.
 std::vector<Message> settle(Node& node, MemoryStorage& storage) {
   std::vector<Message> sent;
   while (node.has_ready()) {
@@ -31,7 +31,7 @@ std::vector<Message> settle(Node& node, MemoryStorage& storage) {
   return sent;
 }
 
-TEST(Node, TheSameInputGivesTheSameOutput) {
+TEST(Node, IsDeterministic) {
   const auto history = [] {
     std::string text;
     base::SeededRandom random(5);
@@ -47,8 +47,9 @@ TEST(Node, TheSameInputGivesTheSameOutput) {
   EXPECT_NE(history(), "");
 }
 
-// Paper §5.2: drawn from one to two election timeouts, so that votes are rarely split.
-TEST(Node, ElectionTimeoutsAreSpreadAndRarelyMeet) {
+// Timeouts are drawn from [election_ticks, 2 * election_ticks), so split votes are rare (paper
+// §5.2).
+TEST(Node, RandomizedElectionTimeoutsRarelyCollide) {
   base::SeededRandom random(1);
   const auto ticks_until_it_campaigns = [&] {
     MemoryStorage storage(ConfState{{1, 2}, {}, {}, {}, false});
@@ -69,10 +70,10 @@ TEST(Node, ElectionTimeoutsAreSpreadAndRarelyMeet) {
   EXPECT_EQ(*seen.begin(), 10);
   EXPECT_EQ(*seen.rbegin(), 19);
   EXPECT_EQ(seen.size(), 10u);
-  EXPECT_LT(met, 200) << "of 1,000 elections among three";
+  EXPECT_LT(met, 200) << "collisions in 1,000 elections with three nodes";
 }
 
-TEST(Node, NothingOnTheNetworkIsTrusted) {
+TEST(Node, RejectsInvalidNetworkMessages) {
   base::SeededRandom random(1);
   MemoryStorage storage(voters({1, 2, 3}));
   Node node({.id = 1}, storage, random);
@@ -88,12 +89,12 @@ TEST(Node, NothingOnTheNetworkIsTrusted) {
   Message snapshot{.type = MessageType::kSnapshot, .from = 2, .to = 1, .term = 1};
   EXPECT_EQ(node.step(snapshot), StepResult::kMalformed);
   snapshot.snapshot = std::make_shared<Snapshot>(
-      Snapshot{{1, 5}, {{1, 2}, {}, {2}, {}, false}, {}});  // 2 votes and learns
+      Snapshot{{1, 5}, {{1, 2}, {}, {2}, {}, false}, {}});  // Node 2 is both a voter and a learner.
   EXPECT_EQ(node.step(snapshot), StepResult::kMalformed);
   EXPECT_FALSE(node.has_ready());
 }
 
-TEST(Node, ALeaderKeepsOnlySoMuchThatIsNotCommitted) {
+TEST(Node, LeaderLimitsUncommittedBytes) {
   base::SeededRandom random(1);
   MemoryStorage storage(voters({1, 2, 3}));
   Node node({.id = 1, .max_uncommitted_bytes = 10, .pre_vote = false}, storage, random);
@@ -104,16 +105,16 @@ TEST(Node, ALeaderKeepsOnlySoMuchThatIsNotCommitted) {
   ASSERT_EQ(node.core().role(), Role::kLeader);
   EXPECT_EQ(node.propose("a proposal of any size is taken alone"), StepResult::kOk);
   EXPECT_EQ(node.propose("more"), StepResult::kProposalDropped);
-  EXPECT_EQ(node.propose(""), StepResult::kOk) << "what weighs nothing always fits";
+  EXPECT_EQ(node.propose(""), StepResult::kOk) << "empty proposals are always accepted";
   settle(node, storage);
   ASSERT_EQ(
       node.step({.type = MessageType::kAppendResp, .from = 2, .to = 1, .term = 1, .index = 3}),
       StepResult::kOk);
   settle(node, storage);
-  EXPECT_EQ(node.propose("more"), StepResult::kOk) << "committed and applied: there is room";
+  EXPECT_EQ(node.propose("more"), StepResult::kOk) << "applying entries frees the quota";
 }
 
-TEST(Node, WithAsynchronousWritesNothingPromisedLeavesBeforeItsWrite) {
+TEST(Node, AsynchronousVoteIsSentOnlyAfterItsWrite) {
   base::SeededRandom random(1);
   MemoryStorage storage(voters({1, 2}));
   Node node({.id = 1, .asynchronous_writes = true}, storage, random);
@@ -131,9 +132,9 @@ TEST(Node, WithAsynchronousWritesNothingPromisedLeavesBeforeItsWrite) {
   EXPECT_FALSE(node.has_ready());
 }
 
-// The simulator's seed 17793: who led before that could die, forget the term and lead it a second
-// time.
-TEST(Node, ACandidateLeadsOnlyOnceItsOwnVoteIsDurable) {
+// Regression test for simulator seed 17793: a node that became leader before its vote was durable
+// could crash, lose the term and win it a second time.
+TEST(Node, CandidateBecomesLeaderOnlyAfterOwnVoteIsDurable) {
   base::SeededRandom random(1);
   MemoryStorage storage(voters({1, 2, 3}));
   Node node({.id = 1, .asynchronous_writes = true, .pre_vote = false}, storage, random);
@@ -147,13 +148,13 @@ TEST(Node, ACandidateLeadsOnlyOnceItsOwnVoteIsDurable) {
     ASSERT_EQ(node.step({.type = MessageType::kVoteResp, .from = voter, .to = 1, .term = 1}),
               StepResult::kOk);
   }
-  EXPECT_EQ(node.core().role(), Role::kCandidate) << "elected, but its disk is slow";
+  EXPECT_EQ(node.core().role(), Role::kCandidate) << "it has a quorum, but its own vote is not durable";
   for (const Message& response : write->responses) ASSERT_EQ(node.step(response), StepResult::kOk);
   EXPECT_EQ(node.core().role(), Role::kLeader);
 }
 
-// etcd-io/raft#80: it would count the votes of a configuration that is over.
-TEST(Node, NobodyCampaignsBetweenTheCommitOfAChangeAndItsApplication) {
+// The node would otherwise count votes in a superseded configuration (etcd-io/raft#80).
+TEST(Node, DoesNotCampaignWithUnappliedConfChange) {
   base::SeededRandom random(1);
   MemoryStorage storage(voters({1, 2, 3}));
   Node node({.id = 1, .pre_vote = false}, storage, random);
@@ -167,8 +168,9 @@ TEST(Node, NobodyCampaignsBetweenTheCommitOfAChangeAndItsApplication) {
   EXPECT_EQ(node.core().role(), Role::kCandidate);
 }
 
-// etcd#8243: one with a longer log and a lower term would ask for ever, and nobody would lead.
-TEST(Node, APreVoteOfALowerTermIsToldOurs) {
+// Otherwise a node with a longer log and a lower term would retry forever, and no leader would be
+// elected (etcd#8243).
+TEST(Node, RejectsLowerTermPreVoteWithCurrentTerm) {
   base::SeededRandom random(1);
   MemoryStorage storage(voters({1, 2}));
   storage.set_hard_state({5, kNobody, 0});
@@ -180,7 +182,7 @@ TEST(Node, APreVoteOfALowerTermIsToldOurs) {
   EXPECT_EQ(describe(sent.front()), "1->2 MsgPreVoteResp Term:5 Log:0/0 Rejected (Hint: 0)");
 }
 
-TEST(Node, ACommitIndexAloneNeedsNoSync) {
+TEST(Node, CommitIndexChangeAloneNeedsNoSync) {
   base::SeededRandom random(1);
   MemoryStorage storage(voters({1, 2}));
   Node node({.id = 1}, storage, random);
@@ -197,7 +199,7 @@ TEST(Node, ACommitIndexAloneNeedsNoSync) {
   EXPECT_THAT(ready.committed_entries, SizeIs(1));
 }
 
-TEST(Node, ASnapshotThatWasCompactedPastIsFollowedByANewerOne) {
+TEST(Node, SendsNewerSnapshotWhenLogIsCompactedDuringTransfer) {
   base::SeededRandom random(1);
   const ConfState config{{1}, {}, {2}, {}, false};
   MemoryStorage storage(config);
@@ -230,7 +232,7 @@ TEST(Node, ASnapshotThatWasCompactedPastIsFollowedByANewerOne) {
   EXPECT_THAT(snapshots_sent(), ::testing::StartsWith("Index:3 "));
 }
 
-TEST(Node, AStoredCommitIndexMayBeBehindTheSnapshot) {
+TEST(Node, StartsWithCommitIndexBehindSnapshot) {
   base::SeededRandom random(1);
   MemoryStorage storage;
   ASSERT_TRUE(storage.install(
@@ -241,7 +243,7 @@ TEST(Node, AStoredCommitIndexMayBeBehindTheSnapshot) {
   EXPECT_EQ(node.core().hard_state().vote, 1u);
 }
 
-TEST(Node, WaitingReadsAreBounded) {
+TEST(Node, DropsReadsBeyondPendingLimit) {
   base::SeededRandom random(1);
   MemoryStorage storage(voters({1, 2, 3}));
   Node node({.id = 1, .max_pending_reads = 2, .pre_vote = false}, storage, random);
@@ -254,7 +256,7 @@ TEST(Node, WaitingReadsAreBounded) {
   EXPECT_EQ(node.read_index("c"), StepResult::kReadDropped);
 }
 
-TEST(NodeDeathTest, ASecondLeaderInOurTermStopsUs) {
+TEST(NodeDeathTest, AbortsOnSecondLeaderInSameTerm) {
   base::SeededRandom random(1);
   MemoryStorage storage(voters({1}));
   Node node({.id = 1}, storage, random);
@@ -262,26 +264,26 @@ TEST(NodeDeathTest, ASecondLeaderInOurTermStopsUs) {
   settle(node, storage);
   ASSERT_EQ(node.core().role(), Role::kLeader);
   EXPECT_DEATH((void)node.step({.type = MessageType::kHeartbeat, .from = 2, .to = 1, .term = 1}),
-               "leads in our term");
+               "is a second leader in term");
 }
 
-TEST(Options, SayWhatIsWrong) {
-  EXPECT_EQ(Options{}.problem(), "id: no node can have it");
+TEST(Options, ValidationNamesInvalidField) {
+  EXPECT_EQ(Options{}.problem(), "id: must not be 0 or a storage thread id");
   EXPECT_EQ((Options{.id = 1}).problem(), "");
   EXPECT_THAT((Options{.id = 1, .election_ticks = 1}).problem(), ::testing::StartsWith("election"));
   EXPECT_THAT((Options{.id = 1, .check_quorum = false, .read_mode = ReadMode::kLease}).problem(),
               ::testing::HasSubstr("lease"));
 }
 
-TEST(ReadQueue, ARoundIsProvedByAQuorumOfEachHalf) {
+TEST(ReadQueue, RoundNeedsBothMajoritiesInJointConfig) {
   ReadQueue reads;
   const JointVoters joint{NodeSet{1, 2, 3}, NodeSet{3, 4, 5}};
   EXPECT_EQ(reads.newest_round(), 0u);
   const uint64_t first = reads.add({1, Payload("a"), 7}, 1);
   const uint64_t second = reads.add({1, Payload("b"), 8}, 1);
   reads.acknowledge(3, second);
-  reads.acknowledge(9, second + 100);  // of no round of ours
-  EXPECT_THAT(reads.take_proved(joint), IsEmpty()) << "3 alone of the outgoing half";
+  reads.acknowledge(9, second + 100);  // This round was never started.
+  EXPECT_THAT(reads.take_proved(joint), IsEmpty()) << "only node 3 of the outgoing voters responded";
   reads.acknowledge(4, first);
   const auto proved = reads.take_proved(joint);
   ASSERT_THAT(proved, SizeIs(1));
@@ -289,7 +291,7 @@ TEST(ReadQueue, ARoundIsProvedByAQuorumOfEachHalf) {
   EXPECT_EQ(reads.size(), 1u);
 }
 
-TEST(Payload, CopiesShareTheBytes) {
+TEST(Payload, CopiesShareBytes) {
   const Payload one("some bytes");
   Payload other = one;
   EXPECT_EQ(other.bytes().data(), one.bytes().data());
@@ -298,7 +300,7 @@ TEST(Payload, CopiesShareTheBytes) {
   EXPECT_TRUE(other.empty());
 }
 
-TEST(Describe, EscapesWhatATerminalWouldNotShow) {
+TEST(Describe, QuotedEscapesSpecialCharacters) {
   EXPECT_EQ(quoted("a\"\\\n\x01"), "\"a\\\"\\\\\\n\\x01\"");
 }
 

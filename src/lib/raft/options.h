@@ -8,46 +8,52 @@
 
 namespace bookstore::raft {
 
-// kQuorum: a round of heartbeats proves that we still lead (thesis §6.4). kLease: the last one is
-// believed for an election timeout, which is right only while clocks drift less than the timeouts
-// allow (§6.4.1); needs check_quorum.
+// How a leader confirms its leadership before serving a read.
+// - kQuorum: a quorum acknowledges a round of heartbeats (thesis §6.4).
+// - kLease: the leader relies on a lease of one election timeout. This is safe only with bounded
+//   clock drift (§6.4.1) and requires check_quorum.
 enum class ReadMode : uint8_t { kQuorum, kLease };
 
+// Options configures a Node.
 struct Options {
   NodeId id = kNobody;
-  // In ticks. A follower waits election_ticks + random(0 … election_ticks - 1) without its leader.
+  // A follower campaigns after a random number of ticks in [election_ticks, 2 * election_ticks)
+  // without a message from the leader.
   int election_ticks = 10;
   int heartbeat_ticks = 1;
-  // The last entry that the state machine holds after a restart; 0: what the snapshot holds.
+  // Last index applied to the state machine before a restart. 0 means the snapshot's index.
   Index applied = 0;
-  // What this node acknowledged after this entry may be gone from its storage (raft/log_repair.h).
+  // Set if entries acknowledged after this index may be missing from storage. The node then starts
+  // in log repair (raft/log_repair.h).
   std::optional<Index> lost_after = {};
 
-  // Entries, hard state and application go as messages to kAppendThread and kApplyThread, several
-  // may be under way; else each Ready is written and applied before advance().
+  // If true, writes and applies are sent as messages to kAppendThread and kApplyThread, and several
+  // may be in flight. If false, each Ready is persisted and applied before advance().
   bool asynchronous_writes = false;
 
-  uint64_t max_append_bytes = 1 << 20;        // entries of one append message
-  uint64_t max_committed_bytes = 0;           // entries out for application; 0: max_append_bytes
-  uint64_t max_uncommitted_bytes = 64 << 20;  // proposals a leader keeps before it drops more
-  size_t max_inflight_messages = 256;         // appends on their way to one follower
-  uint64_t max_inflight_bytes = 0;            // 0: no limit
-  size_t max_pending_reads = 4096;            // read requests waiting for a leader's proof
+  uint64_t max_append_bytes = 1 << 20;  // Entry bytes per append message.
+  uint64_t max_committed_bytes = 0;  // Entry bytes being applied; 0: max_append_bytes.
+  uint64_t max_uncommitted_bytes = 64 << 20;  // Leader drops proposals beyond this; 0: no limit.
+  size_t max_inflight_messages = 256;  // Unacknowledged appends per follower.
+  uint64_t max_inflight_bytes = 0;  // Their payload bytes; 0: no limit.
+  size_t max_pending_reads = 4096;  // Reads waiting for leadership confirmation.
 
-  // Together they keep a node that was cut off from deposing a live leader, and make a leader that
-  // is cut off step down (thesis §6.2, §9.6).
+  // Together, these stop a partitioned node from deposing a healthy leader and make a partitioned
+  // leader step down (thesis §6.2, §9.6).
   bool check_quorum = true;
   bool pre_vote = true;
   ReadMode read_mode = ReadMode::kQuorum;
 
+  // If true, a follower drops proposals instead of forwarding them to the leader.
   bool disable_proposal_forwarding = false;
-  // Changes of the configuration are appended unjudged. For groups that judge them themselves.
+  // If true, the leader appends configuration changes without checking them against the current
+  // configuration. For applications that validate changes themselves.
   bool disable_conf_change_validation = false;
-  // A leader that is no voter any more steps down once that is applied, instead of going on until
-  // it is deposed.
+  // If true, a leader steps down when it applies a change that removes or demotes it. If false, it
+  // continues to lead until it is deposed.
   bool step_down_on_removal = true;
 
-  // Empty, or what is wrong.
+  // Returns a description of the first invalid field, or an empty string if all are valid.
   std::string problem() const;
 };
 

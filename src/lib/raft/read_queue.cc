@@ -11,7 +11,7 @@ uint64_t ReadQueue::add(Read read, NodeId self) {
 }
 
 void ReadQueue::acknowledge(NodeId from, uint64_t round) {
-  if (round > round_) return;  // of no round of ours
+  if (round > round_) return;  // This round was never started.
   uint64_t& known = acknowledged_[from];
   known = std::max(known, round);
 }

@@ -9,26 +9,29 @@
 
 namespace bookstore::raft {
 
-// Reads that wait until a leader has proved that it still is one (ReadIndex, thesis §6.4). Each
-// read opens a round of its own; heartbeats carry the newest round, their answers bring it back. A
-// round is proved once a quorum has answered it or a later one, which is the same algebra as a
-// commit index. Rounds are our own numbers, never the reader's context: a repeated context cannot
-// be taken for a fresh proof (etcd#20418). They live in one term of one leader.
+// ReadQueue holds a leader's pending ReadIndex requests until a quorum confirms its leadership
+// (thesis §6.4). Each read starts a new round. Heartbeats carry the newest round and responses echo
+// it. A round is confirmed once a quorum has acknowledged it or a later one, which is the same
+// computation as for the commit index.
+//
+// Rounds are generated here instead of using the request context, so a reused context cannot match
+// an old acknowledgement (etcd#20418). They are valid for one term. Not thread-safe.
 class ReadQueue {
  public:
   struct Read {
-    NodeId from;      // who asked; ourselves for a local read
-    Payload context;  // the reader's, given back
-    Index index;      // committed when the read arrived
+    NodeId from;  // Requesting node; this node for a local read.
+    Payload context;  // Opaque; returned to the requester.
+    Index index;  // Commit index when the read was queued.
   };
 
-  // The round to send. `self` answers its own round.
+  // Queues `read` in a new round, acknowledges the round for `self` and returns it.
   uint64_t add(Read read, NodeId self);
+  // Records a heartbeat response. Ignores rounds that have not been started.
   void acknowledge(NodeId from, uint64_t round);
-  // The reads that are proved now, oldest first.
+  // Removes and returns the reads whose round a quorum has acknowledged, oldest first.
   std::vector<Read> take_proved(const JointVoters& voters);
 
-  // 0 while no read waits.
+  // Returns the round to send in heartbeats, or 0 if no read is pending.
   uint64_t newest_round() const { return waiting_.empty() ? 0 : round_; }
   size_t size() const { return waiting_.size(); }
   void clear();
@@ -39,7 +42,7 @@ class ReadQueue {
     Read read;
   };
   uint64_t round_ = 0;
-  std::deque<Waiting> waiting_;  // Invariant: round strictly ascending, none above round_.
+  std::deque<Waiting> waiting_;  // Invariant: rounds strictly ascend and are at most round_.
   std::map<NodeId, uint64_t> acknowledged_;
 };
 

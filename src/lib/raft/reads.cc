@@ -1,4 +1,4 @@
-// Linearizable reads without log entries: ReadIndex, thesis §6.4.
+// Linearizable reads that bypass the log (ReadIndex, thesis §6.4).
 #include "raft/core.h"
 
 namespace bookstore::raft {
@@ -12,8 +12,9 @@ StepResult Core::handle_read_request(Message& message) {
   if (reads_.size() + early_reads_.size() >= options_.max_pending_reads) {
     return StepResult::kReadDropped;
   }
-  // Before that we do not know what earlier leaders committed; the only voter does not know either
-  // what it committed itself before a restart, because a commit index alone is not synced.
+  // The commit index may be stale until the leader commits an entry of its own term. This also
+  // applies to a single voter after a restart, because a change of only the commit index is not
+  // synced.
   if (committed_in_own_term()) {
     start_read(message);
   } else {

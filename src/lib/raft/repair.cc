@@ -1,5 +1,5 @@
-// A member whose log was damaged (raft/log_repair.h): it follows, and takes part again once it
-// knows.
+// Log repair protocol (raft/log_repair.h). A node with a corrupt log acts as a non-voting follower
+// until a leader has restored its entries.
 #include "raft/core.h"
 
 namespace bookstore::raft {
@@ -11,8 +11,8 @@ void Core::ask(NodeId peer) {
         .read_round = doubt_->question()});
 }
 
-// Instead of an election: nobody leads, or nobody we hear of. The answers say whether it is worth
-// waiting (Doubt::everybody_lost).
+// Runs instead of an election when the election timeout expires. The responses show whether a
+// leader can still be elected (LogRepair::quorum_lost).
 void Core::ask_voters() {
   lead_ = kNobody;
   for (const NodeId voter : tracker_.config().voters.all()) {
@@ -20,7 +20,8 @@ void Core::ask_voters() {
   }
 }
 
-// Only who leads can say where the log ends: after a restart it may have forgotten what it sent.
+// Only the leader's last index is authoritative. A former leader may have lost, in a restart,
+// entries that it had sent.
 void Core::answer_doubt(const Message& message) {
   const bool leads = role_ == Role::kLeader;
   send({.type = MessageType::kDoubtResp,
@@ -30,7 +31,7 @@ void Core::answer_doubt(const Message& message) {
         .reject = in_doubt(),
         .read_round = message.read_round});
   Progress* peer = leads ? tracker_.find(message.from) : nullptr;
-  // What it acknowledged before says nothing any more.
+  // The follower's earlier acknowledgements above message.index are no longer valid.
   if (peer == nullptr || peer->match() <= message.index) return;
   peer->lost_entries(message.index);
   send_append(message.from);

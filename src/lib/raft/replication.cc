@@ -1,4 +1,5 @@
-// What is sent to whom, and what is committed: paper §5.3, §5.4.2; pipelining: thesis §10.2.
+// Sending entries and advancing the commit index (paper §5.3, §5.4.2), with pipelining (thesis
+// §10.2).
 #include <algorithm>
 
 #include "base/check.h"
@@ -6,16 +7,17 @@
 
 namespace bookstore::raft {
 
-// One message to one follower, within its window. False when there was nothing to send.
+// Sends one append to `to`, or a snapshot if the entries are compacted, subject to flow control.
+// Returns false if no message was sent.
 bool Core::maybe_send_append(NodeId to, bool even_if_empty) {
   Progress* peer = tracker_.find(to);
-  BOOKSTORE_CHECK(peer != nullptr, to, " is no member");
+  BOOKSTORE_CHECK(peer != nullptr, to, " is not a member");
   if (peer->paused()) return false;
   const Index before = peer->next() - 1;
   const std::optional<Term> before_term = log_.term(before);
   if (!before_term.has_value()) return maybe_send_snapshot(to, *peer);
 
-  // Nothing new into a full window: but an empty message finds out what became of it.
+  // If the window is full, send no entries. An empty append still detects lost messages.
   const bool full = peer->state() == ProgressState::kReplicate && peer->inflights().full();
   std::vector<Entry> entries;
   if (!full && peer->next() <= log_.last_index()) {
@@ -36,11 +38,11 @@ bool Core::maybe_send_append(NodeId to, bool even_if_empty) {
 }
 
 bool Core::maybe_send_snapshot(NodeId to, Progress& peer) {
-  // A node that is not there would only hold us up; its first heartbeat answer starts this again.
+  // Do not send a snapshot to an inactive node. Its next heartbeat response triggers a retry.
   if (!peer.recently_active) return false;
   SnapshotPtr snapshot = log_.snapshot();
   if (snapshot == nullptr) return false;
-  BOOKSTORE_CHECK(!snapshot->empty(), "entries are compacted and no snapshot stands for them");
+  BOOKSTORE_CHECK(!snapshot->empty(), "entries are compacted but the snapshot is empty");
   peer.become_snapshot(snapshot->at.index);
   send({.type = MessageType::kSnapshot, .to = to, .snapshot = std::move(snapshot)});
   return true;
@@ -52,7 +54,8 @@ void Core::broadcast_append() {
   }
 }
 
-// Says no more than what the follower is known to hold: what follows in its log may not be ours.
+// Caps the commit index at the follower's match index, because its later entries may differ from
+// the leader's.
 void Core::send_heartbeat(NodeId to, uint64_t read_round) {
   Progress* peer = tracker_.find(to);
   const Index commit = std::min(peer->match(), log_.committed());
@@ -70,7 +73,8 @@ bool Core::maybe_commit() {
   return log_.commit_own(tracker_.committed(), term_);
 }
 
-// The first proposal is always taken, whatever its size, and so is what has no bytes.
+// Adds `bytes` to the uncommitted size, or returns false if that would exceed the limit. Always
+// accepts empty proposals, and a proposal of any size when nothing is uncommitted.
 bool Core::grow_uncommitted(uint64_t bytes) {
   if (uncommitted_bytes_ > 0 && bytes > 0 &&
       uncommitted_bytes_ + bytes > options_.max_uncommitted_bytes) {

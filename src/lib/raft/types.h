@@ -5,12 +5,13 @@
 
 namespace bookstore::raft {
 
+// Basic types and constants shared by the Raft library and its users.
 using NodeId = uint64_t;
 using Term = uint64_t;
 using Index = uint64_t;
 
 inline constexpr NodeId kNobody = 0;
-// Targets of the messages that stand for local storage work (asynchronous storage writes).
+// Pseudo node ids that address the local storage threads (Options::asynchronous_writes).
 inline constexpr NodeId kAppendThread = std::numeric_limits<NodeId>::max();
 inline constexpr NodeId kApplyThread = std::numeric_limits<NodeId>::max() - 1;
 
@@ -21,8 +22,8 @@ inline bool is_local_thread(NodeId id) {
   return id == kAppendThread || id == kApplyThread;
 }
 
-// Where an entry lies and who wrote it. Two logs that hold the same EntryId agree up to it
-// (Log Matching, raft paper §5.3).
+// EntryId identifies a log entry. Two logs that contain the same EntryId are identical up to it
+// (Log Matching Property, Raft paper §5.3).
 struct EntryId {
   Term term = 0;
   Index index = 0;

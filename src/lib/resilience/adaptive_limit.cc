@@ -7,13 +7,13 @@
 namespace bookstore::resilience {
 namespace {
 
-constexpr double kSteepest = 0.5;   // one window halves it at most
-constexpr double kSmoothing = 0.2;  // how much of the way to the new limit one window goes
+constexpr double kSteepest = 0.5;  // Lower bound of the gradient in one window.
+constexpr double kSmoothing = 0.2;  // Weight of one window's target in the new limit.
 
-// In percent of the limit.
+// Admission thresholds of a traffic class, in percent of the limit.
 struct Room {
-  int64_t all;  // it enters while fewer are inside, of whatever kind
-  int64_t own;  // and while fewer of its own are
+  int64_t all;  // Admitted while fewer calls of all classes are in flight,
+  int64_t own;  // or while fewer calls of its own class are.
 };
 Room room_of(Work work) {
   switch (work) {
@@ -77,7 +77,7 @@ void AdaptiveLimit::judge_locked(base::SteadyMs now_ms) {
       std::clamp((work_ms + static_cast<double>(config_.tolerated_ms)) / (work_ms + wait_ms + 1e-9),
                  kSteepest, 1.0);
   const double wanted = limit_ * gradient + std::sqrt(limit_);
-  // It grows also where nobody needs it: a crowd that comes at once, once, may wait in line.
+  // The limit also grows while it is not in use, so that a single burst is queued and not shed.
   limit_ = std::clamp(limit_ + kSmoothing * (wanted - limit_), static_cast<double>(config_.min),
                       static_cast<double>(config_.max));
   window_began_ms_ = now_ms;

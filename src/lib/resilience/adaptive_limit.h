@@ -12,31 +12,35 @@
 
 namespace bookstore::resilience {
 
-// How much a server takes at once: as much as keeps its threads busy, and no longer line than that.
-// Who would only wait is refused while there is still time to ask elsewhere or later.
+// Adaptive concurrency limit for a server's worker pool. It admits enough calls to keep the threads
+// busy and sheds the rest early, while the caller still has time to retry elsewhere or later.
 //
-// It follows the gradient of Netflix's Gradient2, work / (waiting + work), but where that estimates
-// what a call would take without a line from the past, which drifts up when the overload lasts, the
-// line here is our own and both are measured. Pure: time comes in. Any thread.
+// The limit follows the gradient of Netflix's Gradient2: service time / (queue time + service
+// time). Gradient2 estimates the no-load latency from history, which drifts upwards under sustained
+// overload. Here the queue is local, so both times are measured directly.
+//
+// Callers pass in the current time. Thread-safe.
 class AdaptiveLimit {
  public:
   struct Config {
-    int64_t min = 8;  // more than the threads, or they would pause between two calls
+    int64_t min = 8;  // Above the thread count, so that threads do not idle between calls.
     int64_t max = 256;
-    base::DurationMs tolerated_ms = 10;  // in line, whatever the work takes
-    base::DurationMs window_ms = 100;    // between two judgements
+    base::DurationMs tolerated_ms = 10;  // Queue time that never lowers the limit.
+    base::DurationMs window_ms = 100;  // Minimum time between two updates of the limit.
+    // Minimum number of calls between two updates.
     int64_t window_calls = 20;
   };
-  // For a pool of so many threads and so long a line.
+  // Returns the configuration for a pool with `threads` threads and `queue` queue slots.
   static Config of_pool(size_t threads, size_t queue);
 
   explicit AdaptiveLimit(const Config& config);
 
-  // False: refused. Orders find room where readers no longer do, and whatever others do, each kind
-  // of work has a share of its own.
+  // Takes a slot, or returns false if the call must be shed. Checkout and execution calls are
+  // admitted up to 150% of the limit, other calls up to 100%. Each traffic class also has a
+  // reserved share that the other classes cannot take.
   bool enter(Work work);
-  // Once for each that entered: this, or abandon() where it never began. A refusal is no quick
-  // call.
+  // After a successful try_acquire(), call exactly one of these two. abandon() is for a call that
+  // never started: it records no sample, because a rejection must not count as a fast call.
   void abandon(Work work);
   void leave(Work work, base::DurationMs waited_ms, base::DurationMs worked_ms,
              base::SteadyMs now_ms);
@@ -47,7 +51,7 @@ class AdaptiveLimit {
   void judge_locked(base::SteadyMs now_ms);
 
   const Config config_;
-  mutable std::mutex mutex_;  // guards what follows
+  mutable std::mutex mutex_;  // Guards the members below.
   double limit_;
   std::array<int64_t, kWorks.size()> inside_{};
   int64_t inside_all_ = 0;
@@ -56,7 +60,8 @@ class AdaptiveLimit {
   base::DurationMs waited_ms_ = 0, worked_ms_ = 0;
 };
 
-// Runs the task on the pool, within the limit. False: neither room nor a share; it is not run.
+// Runs `task` on `pool` under `limit` and records its queue and service time. Returns false without
+// running it if the limit or the pool rejects it. `limit` and `clock` must outlive the task.
 [[nodiscard]] bool submit_within(AdaptiveLimit& limit, base::WorkerPool& pool, Work work,
                                  const base::Clock& clock, std::function<void()> task);
 

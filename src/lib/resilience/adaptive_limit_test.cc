@@ -13,8 +13,8 @@
 namespace bookstore::resilience {
 namespace {
 
-// A server of four threads whose calls take 10 ms on average, on a clock of its own, and callers
-// who come at random, wait 250 ms at most and are then of no use to it.
+// Simulates a server with four threads and a mean service time of 10 ms on a virtual clock. Calls
+// arrive as a Poisson process and time out after 250 ms.
 class SimulatedServer {
  public:
   static constexpr int kThreads = 4;
@@ -22,14 +22,14 @@ class SimulatedServer {
   static constexpr double kPatienceMs = 250;
 
   struct Result {
-    double good_per_second = 0;  // answered in time
-    double p99_ms = 0;           // of them
-    double checkouts_good = 0;   // of all checkouts that came
+    double good_per_second = 0;  // Calls completed before their timeout.
+    double p99_ms = 0;  // Latency of those calls.
+    double checkouts_good = 0;  // Fraction of checkouts completed in time.
   };
 
   explicit SimulatedServer(const AdaptiveLimit::Config& config) : limit_(config) {}
 
-  // `load`: of what it can do. One call in ten is a checkout.
+  // `load` is a multiple of the server's capacity. One call in ten is a checkout.
   Result run(double load, double seconds) {
     const double every_ms = kWorkMs / kThreads / load;
     std::vector<double> good;
@@ -90,20 +90,20 @@ class SimulatedServer {
 
 const AdaptiveLimit::Config kConfig = AdaptiveLimit::of_pool(SimulatedServer::kThreads, 1'024);
 
-TEST(AdaptiveLimitSimulation, FiveTimesTheLoadCostsNeitherAnswersNorTime) {
+TEST(AdaptiveLimitSimulation, KeepsGoodputAndLatencyAtFiveTimesCapacity) {
   const auto calm = SimulatedServer(kConfig).run(0.5, 60);
   const auto full = SimulatedServer(kConfig).run(1.0, 60);
   SimulatedServer server(kConfig);
-  server.run(5, 5);  // the first moments of the flood
+  server.run(5, 5);  // Lets the limit converge.
   const auto flooded = server.run(5, 300);
   EXPECT_GE(flooded.good_per_second, 0.9 * full.good_per_second);
   EXPECT_LE(flooded.p99_ms, 2 * calm.p99_ms);
-  EXPECT_GE(flooded.checkouts_good, 0.95) << "a flood of readers keeps no order out";
-  EXPECT_GE(server.run(0.5, 60).checkouts_good, 0.999) << "and leaves nothing behind";
+  EXPECT_GE(flooded.checkouts_good, 0.95) << "browse overload must not starve checkouts";
+  EXPECT_GE(server.run(0.5, 60).checkouts_good, 0.999) << "the server must recover after overload";
 }
 
-// That the simulation can tell: without a limit the line is as long as the pool's.
-TEST(AdaptiveLimitSimulation, WithoutItEverybodyWaitsInVain) {
+// Control experiment: with a fixed limit, the pool's queue fills up.
+TEST(AdaptiveLimitSimulation, CheckoutsTimeOutUnderOverloadWithFixedLimit) {
   AdaptiveLimit::Config fixed = kConfig;
   fixed.min = fixed.max;
   SimulatedServer server(fixed);
@@ -111,7 +111,7 @@ TEST(AdaptiveLimitSimulation, WithoutItEverybodyWaitsInVain) {
   EXPECT_LE(server.run(5, 60).checkouts_good, 0.5);
 }
 
-TEST(AdaptiveLimit, WhoIsRefusedBecauseThePoolIsFullHasLeft) {
+TEST(AdaptiveLimit, ReleasesSlotWhenPoolRejectsTask) {
   const base::SystemClock clock;
   base::WorkerPool pool("test", 1, 0);
   AdaptiveLimit limit({.min = 1, .max = 2});
@@ -120,8 +120,8 @@ TEST(AdaptiveLimit, WhoIsRefusedBecauseThePoolIsFullHasLeft) {
   EXPECT_TRUE(limit.enter(Work::kBrowse));
 }
 
-// Who is refused for want of a thread must not count as one that was served at once.
-TEST(AdaptiveLimit, FallsWhenCallsWaitLongHoweverManyAreRefused) {
+// A call that the pool rejected must not count as a call with zero latency.
+TEST(AdaptiveLimit, FallsWithLongQueueTimesDespiteAbandonedCalls) {
   AdaptiveLimit limit({.min = 4, .max = 100});
   for (base::SteadyMs now_ms = 0; now_ms < 5'000; now_ms += 5) {
     ASSERT_TRUE(limit.enter(Work::kCheckout));

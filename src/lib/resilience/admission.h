@@ -12,43 +12,50 @@
 
 namespace bookstore::resilience {
 
+// Parameters of Admission.
 struct AdmissionConfig {
-  LatencyLimit::Config limit = {};  // its `max` bounds those who run and those who wait together
+  LatencyLimit::Config limit = {};  // Its `max` bounds running plus queued requests.
+  // Saturation for longer than this counts as overload.
   base::DurationMs patience_ms = 1'000;
-  // Of the limit, while more are refused than served. It has room for the unevenness of a usual
-  // day; taken all the time, that serves hardly more and each of them later.
+  // Percentage of the limit that applies while more requests are shed than served. The full limit
+  // has headroom for normal bursts; using it continuously adds latency and almost no throughput.
   int64_t swamped_percent = 75;
-  // In a flood: just enough wait that no place stays free when many end together.
+  // Maximum queue time during overload: just enough to refill slots when many requests end at once.
   base::DurationMs flood_patience_ms = 20;
-  int64_t flood_line_percent = 30;  // of the limit
-  base::DurationMs ebb_ms = 200;    // without a refusal: it is over
-  // A flood that is back so soon has never been over: a little more comes than can be served. For
-  // as long after each refusal a line is believed sooner: when it has stood while two turns were
-  // served.
+  // Maximum queue length during overload, in percent of the limit.
+  int64_t flood_line_percent = 30;
+  base::DurationMs ebb_ms = 200;  // Overload ends after this long without a rejection.
+  // Overload that recurs within this time means that load is slightly above capacity. For this long
+  // after each further rejection, overload is detected sooner: after the slots have been busy for
+  // twice the tolerated latency.
   base::DurationMs relapse_ms = 5'000;
 };
 
-// Who runs, who waits and who is refused, where a request is made of calls to others.
+// Admission control for requests that consist of calls to other services; used for checkouts.
+// Decides which requests run, which are queued and which are shed.
 //
-// A stall of the disk and a flood begin alike, and want the opposite: after the stall everybody can
-// be served, in the flood each one more makes all slower. So few run, and the others wait where
-// they cost nothing. The newest goes first: whoever is served in a flood has hardly waited. A line
-// that has stood for `patience_ms` is a flood, and nobody is kept in it (controlled delay with
-// LIFO: Maurer, "Fail at Scale", ACM Queue 13(8), 2015).
+// A disk stall and an overload look alike at first but need opposite handling: after a stall every
+// request can be served, whereas under overload each extra request slows down all others.
+// Concurrency is therefore kept low, and the excess waits in a queue where it costs nothing. The
+// queue is LIFO, so requests served under overload have barely waited. If all slots stay busy for
+// `max_queue_ms`, the server is overloaded and sheds queued requests (controlled delay with LIFO:
+// Maurer, "Fail at Scale", ACM Queue 13(8), 2015).
 //
-// Each request comes out exactly once. Time is looked at when somebody arrives or leaves, so those
-// who run must have a deadline. Pure; not thread safe.
+// Each request passed to arrive() is returned in exactly one Decision. Timeouts are evaluated only
+// in arrive() and leave(), so running requests must have a deadline. Not thread-safe.
 template <class Request>
 class Admission {
  public:
+  // The requests that the caller must now start or reject.
   struct Turn {
-    std::vector<Request> run;  // and each then calls leave()
+    std::vector<Request> run;  // Call leave() once for each when it ends.
     std::vector<Request> refused;
   };
 
   explicit Admission(const AdmissionConfig& config) : config_(config), limit_(config.limit) {}
 
-  // True: who comes now is refused, and nobody need read his request. He does not arrive().
+  // Returns true if a new request must be shed at once, even before it is parsed. In that case, do
+  // not call arrive() for it.
   bool sheds(base::SteadyMs now_ms) {
     if (!flooded(now_ms) || line_.empty() || overdue(line_.front(), now_ms)) return false;
     if (100 * std::ssize(line_) < config_.flood_line_percent * limit()) return false;
@@ -56,19 +63,21 @@ class Admission {
     return true;
   }
 
+  // Queues a new request. The result may contain it as well as older requests.
   Turn arrive(Request request, base::SteadyMs now_ms) {
     line_.push_back({std::move(request), now_ms});
     return next_turn(now_ms);
   }
 
-  // Without `took_ms`: it could not begin, which says nothing of how long others take.
+  // Frees the slot of a running request. Pass no `duration_ms` if the request could not start, so
+  // that it adds no latency sample.
   Turn leave(std::optional<base::DurationMs> took_ms, base::SteadyMs now_ms) {
     --running_;
     if (took_ms) limit_.note(*took_ms, full_since_ms_ || flooded(now_ms), now_ms);
     return next_turn(now_ms);
   }
 
-  // How many may run now.
+  // Returns the current concurrency limit.
   int64_t limit() const {
     const int64_t whole = limit_.value();
     return excess_ > kSwampedExcess ? std::max<int64_t>(1, whole * config_.swamped_percent / 100)
@@ -132,12 +141,12 @@ class Admission {
 
   const AdmissionConfig config_;
   LatencyLimit limit_;
-  int64_t running_ = 0;                          // above 0 while anybody waits
-  std::deque<Waiting> line_;                     // the oldest first
-  std::optional<base::SteadyMs> full_since_ms_;  // no place has stayed free since then
-  std::optional<base::SteadyMs> refused_ms_;     // the last one of a flood was
+  int64_t running_ = 0;  // Positive whenever the queue is not empty.
+  std::deque<Waiting> line_;  // Oldest first.
+  std::optional<base::SteadyMs> full_since_ms_;  // Since when all slots have been busy.
+  std::optional<base::SteadyMs> refused_ms_;  // Time of the last rejection due to overload.
   base::SteadyMs relapse_until_ms_ = 0;
-  int64_t excess_ = 0;  // refused in floods less served, of late
+  int64_t excess_ = 0;  // Recent overload rejections minus admitted requests.
 };
 
 }  // namespace bookstore::resilience

@@ -1,4 +1,4 @@
-// A shop on a virtual clock: its processors, a bank far away, a disk that stalls.
+// Tests Admission against a simulated shop with one CPU, a remote bank and a disk that can stall.
 #include "resilience/admission.h"
 
 #include <gtest/gtest.h>
@@ -12,7 +12,7 @@
 namespace bookstore::resilience {
 namespace {
 
-// Each order takes 2 ms of one processor, so 500 a second at most, and then waits for the bank.
+// Each order uses 2 ms of CPU, which allows 500 orders per second, and then waits for the bank.
 class SimulatedShop {
  public:
   struct Heard {
@@ -67,21 +67,21 @@ base::DurationMs percentile(const std::multiset<base::DurationMs>& all, int64_t 
   return *std::next(all.begin(), std::ssize(all) * percent / 100);
 }
 
-TEST(Admission, InAFloodAsManyAreServedAsEverAndSoon) {
+TEST(Admission, OverloadKeepsThroughputAndLatency) {
   SimulatedShop shop(/*bank_ms=*/50);
   const auto usual = shop.run(350, 10'000);
   const auto flood = shop.run(2'500, 60'000);
   EXPECT_GE(flood.served_ms.size(), 490u * 60);
-  EXPECT_LE(*flood.served_ms.rbegin(), 2 * percentile(usual.served_ms, 99)) << "the first ones too";
-  EXPECT_LE(percentile(flood.served_ms, 50), 80) << "fewer run than on a usual day";
-  EXPECT_EQ(percentile(flood.refused_ms, 50), 0) << "most are not even read";
+  EXPECT_LE(*flood.served_ms.rbegin(), 2 * percentile(usual.served_ms, 99)) << "also at the onset";
+  EXPECT_LE(percentile(flood.served_ms, 50), 80) << "overload must lower the limit";
+  EXPECT_EQ(percentile(flood.refused_ms, 50), 0) << "most must be shed before parsing";
   EXPECT_LE(percentile(flood.refused_ms, 95), 25);
   shop.run(350, 1'000);
   shop.stall(200);
-  EXPECT_TRUE(shop.run(350, 10'000).refused_ms.empty()) << "it is patient again";
+  EXPECT_TRUE(shop.run(350, 10'000).refused_ms.empty()) << "a stall must be tolerated again";
 }
 
-TEST(Admission, WavesALittleAboveWhatItCanDoDoNotBecomeUsual) {
+TEST(Admission, RepeatedMildOverloadDoesNotRaiseLatencyBaseline) {
   SimulatedShop shop(/*bank_ms=*/50);
   for (int wave = 0; wave < 100; ++wave) {
     shop.run(530, 1'000);
@@ -91,48 +91,48 @@ TEST(Admission, WavesALittleAboveWhatItCanDoDoNotBecomeUsual) {
   EXPECT_LE(percentile(shop.run(2'500, 10'000).served_ms, 99), 130);
 }
 
-TEST(Admission, WhereTooManyComeAgainAndAgainNobodyWaitsLongForHisNo) {
+TEST(Admission, RecurringOverloadRejectsQuickly) {
   SimulatedShop shop(/*bank_ms=*/50);
   for (int wave = 0; wave < 20; ++wave) {
     const auto heard = shop.run(600, 1'500);
     shop.run(450, 500);
-    if (wave < 2) continue;  // which might have been stalls
+    if (wave < 2) continue;  // The first waves cannot be distinguished from stalls.
     ASSERT_FALSE(heard.refused_ms.empty());
     EXPECT_LE(*heard.refused_ms.rbegin(), 250) << wave;
     EXPECT_GE(heard.served_ms.size(), 720u) << wave;
   }
   shop.run(300, 6'000);
   shop.stall(400);
-  EXPECT_TRUE(shop.run(300, 5'000).refused_ms.empty()) << "it is patient again";
+  EXPECT_TRUE(shop.run(300, 5'000).refused_ms.empty()) << "a stall must be tolerated again";
 }
 
-// That the simulation can tell.
-TEST(Admission, WithoutALimitEverybodyWaitsInAFlood) {
+// Control experiment for the tests above.
+TEST(Admission, OverloadRaisesLatencyWithFixedLimit) {
   SimulatedShop shop(/*bank_ms=*/50, {.limit = {.min = 256}});
   EXPECT_GE(percentile(shop.run(2'500, 10'000).served_ms, 50), 500);
 }
 
-TEST(Admission, AStallOfTheDiskCostsNobodyHisOrder) {
+TEST(Admission, DiskStallRejectsNoRequests) {
   SimulatedShop shop(/*bank_ms=*/30);
   shop.run(300, 5'000);
   shop.stall(400);
   EXPECT_TRUE(shop.run(300, 5'000).refused_ms.empty());
 }
 
-TEST(Admission, ACrowdThatComesAtOnceIsServed) {
+TEST(Admission, SingleBurstIsServed) {
   SimulatedShop shop(/*bank_ms=*/30);
   shop.run(250'000, 1);
   EXPECT_EQ(shop.run(0, 1'000).served_ms.size(), 250u);
 }
 
-TEST(Admission, ABankThatIsAlwaysSlowIsNoFlood) {
+TEST(Admission, ConstantlySlowBankIsNotOverload) {
   SimulatedShop shop(/*bank_ms=*/250);
   shop.run(20, 10'000);
   shop.run(400, 5'000);
-  EXPECT_TRUE(shop.run(400, 10'000).refused_ms.empty()) << "a hundred run at once";
+  EXPECT_TRUE(shop.run(400, 10'000).refused_ms.empty()) << "100 concurrent orders must fit";
 }
 
-TEST(Admission, NorIsOneThatBecomesSlowAtABusyTime) {
+TEST(Admission, AdaptsWhenBankSlowsDownUnderLoad) {
   SimulatedShop shop(/*bank_ms=*/20);
   shop.run(400, 10'000);
   shop.bank_takes(250);
@@ -140,7 +140,7 @@ TEST(Admission, NorIsOneThatBecomesSlowAtABusyTime) {
   EXPECT_TRUE(shop.run(400, 10'000).refused_ms.empty());
 }
 
-TEST(Admission, EachComesOutOnceAndNobodyIsLeftWaiting) {
+TEST(Admission, ReturnsEachRequestOnceAndQueuesOnlyWhenFull) {
   for (uint64_t seed = 1; seed <= 300; ++seed) {
     SCOPED_TRACE(seed);
     base::SeededRandom random(seed);
@@ -163,7 +163,7 @@ TEST(Admission, EachComesOutOnceAndNobodyIsLeftWaiting) {
       }
       ASSERT_LE(running + waiting.size(), 12u);
       ASSERT_TRUE(waiting.empty() || std::cmp_greater_equal(running, admission.limit()))
-          << "a place is free";
+          << "a request is queued although a slot is free";
     }
   }
 }

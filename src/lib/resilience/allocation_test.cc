@@ -1,4 +1,4 @@
-// A guarded call allocates nothing: counted by an operator new of this program's own.
+// Checks that a guarded call does not allocate, by replacing the global operator new.
 #include <gtest/gtest.h>
 
 #include <atomic>
@@ -38,13 +38,13 @@ size_t allocations_of_calls(Guard& guard, CircuitBreaker::Outcome outcome, int c
   return allocations - before;
 }
 
-TEST(Allocation, TheCounterCounts) {
+TEST(Allocation, CounterDetectsAllocation) {
   const size_t before = allocations;
   ::operator delete(::operator new(1));
   EXPECT_EQ(allocations - before, 1u);
 }
 
-TEST(Allocation, NoGuardedCallAllocatesNeitherInGoodTimesNorInBadOnes) {
+TEST(Allocation, GuardedCallsDoNotAllocateOnSuccessOrFailure) {
   PolicyInForce policies;
   Guard guard({"fraud", Work::kCheckout}, policies);
   EXPECT_EQ(allocations_of_calls(guard, CircuitBreaker::Outcome::kSuccess, 1'000), 0u);

@@ -4,7 +4,7 @@
 
 namespace bookstore::resilience {
 
-// data/failure_policy.json as it was when this was built.
+// Returns the contents of data/failure_policy.json as embedded at build time.
 std::string_view built_in_policy_text();
 
 }  // namespace bookstore::resilience

@@ -42,7 +42,7 @@ CircuitBreaker::CircuitBreaker(const Config& config) : config_(config) {
   enter_locked(first_state(config.mode));
 }
 
-// Every change of state is a new generation: what was admitted before it counts nowhere after it.
+// Every state transition starts a new generation, which invalidates all outstanding permits.
 void CircuitBreaker::enter_locked(State state) {
   state_ = state;
   ++generation_;
@@ -63,7 +63,7 @@ std::optional<CircuitBreaker::Permit> CircuitBreaker::acquire(base::SteadyMs now
   if (state_ == State::kHalfOpen) {
     permit = try_locked(now_ms, lease_ms);
   } else if (state_ == State::kClosed || state_ == State::kObserving) {
-    permit = Permit{generation_, now_ms, 0};  // it closed a moment ago
+    permit = Permit{generation_, now_ms, 0};  // The breaker closed after the fast-path check.
   }
   if (!permit) ++refused_;
   return permit;
@@ -77,7 +77,8 @@ bool CircuitBreaker::lets_pass(base::SteadyMs now_ms) const {
   return state_ != State::kForcedOpen;
 }
 
-// Its place; behind the last one when as many as may do try.
+// Returns the index of a free probe slot, or probes_.size() if the allowed probes are all in
+// flight.
 size_t CircuitBreaker::free_trial_locked(base::SteadyMs now_ms) const {
   const int64_t at_once = good_trials_ == 0 ? 1 : std::min(config_.trials, kTrialsMax);
   const auto end = trials_.begin() + at_once;
@@ -109,7 +110,8 @@ std::optional<CircuitBreaker::Change> CircuitBreaker::report(const Permit& permi
   if (silences_ == 1) first_silence_ms_ = now_ms;
   if (state_ != State::kClosed || (outcome == Outcome::kSuccess && !slow)) return {};
   const Bucket recent = sum_locked(now_ms);
-  // Calls that were under way together tell of one pause, however many they are.
+  // Any number of concurrent timeouts can stem from one short pause. The peer counts as hung only
+  // if this call started after the first of the timeouts ended.
   const bool hangs = silences_ >= config_.calls_min && permit.started_at_ms >= first_silence_ms_;
   const bool tripped =
       hangs || (recent.calls >= config_.calls_min &&
@@ -130,7 +132,7 @@ std::optional<CircuitBreaker::Change> CircuitBreaker::judge_trial_locked(const P
   const auto trial = std::find_if(trials_.begin(), trials_.end(), [&permit](const Trial& one) {
     return one.number == permit.trial;
   });
-  // Another has its place: its lease was over.
+  // The lease expired and another probe took the slot.
   if (trial == trials_.end() || permit.trial == 0) return {};
   *trial = Trial{};
   if (outcome == Outcome::kIgnored) return {};
@@ -218,7 +220,7 @@ base::DurationMs CircuitBreaker::retry_after_ms(base::SteadyMs now_ms) const {
   if (state_ == State::kForcedOpen) return kForcedAskAgainMs;
   base::SteadyMs until_ms = open_until_ms_;
   if (state_ == State::kHalfOpen) {
-    until_ms = now_ms + config_.open_min_ms;  // the trials decide sooner than their leases end
+    until_ms = now_ms + config_.open_min_ms;  // Probes usually finish before their leases end.
   }
   return std::max<base::DurationMs>(1, until_ms - now_ms);
 }

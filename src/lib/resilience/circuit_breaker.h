@@ -12,31 +12,36 @@
 
 namespace bookstore::resilience {
 
-// After too many failures or slow calls in a window of time it refuses for a while, then lets a few
-// trial calls decide. Pure: time and randomness come in. Any thread.
+// Circuit breaker with a time-based sliding window. It opens after too many failed or slow calls,
+// rejects calls for a backoff period, and then admits a few half-open probes that close or reopen
+// it. Callers pass in time and randomness. Thread-safe.
 //
-// Two things others get wrong (docs/adr/0044): a permit names the generation it was given in, so
-// that a call of an earlier state decides nothing in a later one; and a trial's permit is a lease,
-// so that a caller who never reports cannot keep the breaker half-open for ever.
+// Two details differ from common implementations (docs/adr/0044):
+// - A permit carries the generation in which it was issued, so a call that was admitted in an
+//   earlier state cannot affect a later one.
+// - A probe's permit is a lease, so a caller that never reports cannot keep the breaker half-open
+//   forever.
 class CircuitBreaker {
  public:
   enum class Mode {
     kAutomatic,
-    kForcedOpen,  // nobody is asked, whatever the calls say
-    kObserving,   // everybody passes; it only counts
+    kForcedOpen,  // Rejects all calls, regardless of their outcomes.
+    kObserving,  // Admits all calls and only counts them.
   };
   struct Config {
     Mode mode = Mode::kAutomatic;
     base::DurationMs window_ms = 10'000;
-    // In the window, before it judges. As many silences in a row trip it at once: a peer that hangs
-    // would else cost every caller its time until the good calls of the window are forgotten.
+    // Minimum number of calls in the window before the rates are evaluated. The same number of
+    // consecutive timeouts trips the breaker at once; otherwise a hung peer would cost every caller
+    // a full timeout until the earlier successes leave the window.
     int64_t calls_min = 20;
     int64_t failure_percent = 50;
     int64_t slow_percent = 50;
     base::DurationMs slow_ms = 1'000;
-    base::DurationMs open_min_ms = 500;  // doubles with every failed trial
+    base::DurationMs open_min_ms = 500;  // Doubles with every failed probe.
     base::DurationMs open_max_ms = 5'000;
-    // As many good ones close it. The first goes alone: it may have to wait for nothing.
+    // Number of successful probes that close the breaker. The first probe runs alone, because it
+    // may wait out a full timeout. "trials" in the policy file.
     int64_t trials = 3;
 
     bool operator==(const Config&) const = default;
@@ -46,65 +51,71 @@ class CircuitBreaker {
   enum class State { kClosed, kOpen, kHalfOpen, kForcedOpen, kObserving };
   static constexpr std::array kStates = {State::kClosed, State::kOpen, State::kHalfOpen,
                                          State::kForcedOpen, State::kObserving};
-  // kSilence: a failure that took all the time its caller had. kIgnored: our own doing.
+  // kTimeout is a failure that used up the caller's deadline. kIgnored is an outcome that the
+  // caller caused itself, such as a cancellation; it is not counted.
   enum class Outcome { kSuccess, kFailure, kSilence, kIgnored };
 
+  // Permission for one call, to be passed to report().
   struct Permit {
     uint64_t generation = 0;
     base::SteadyMs started_at_ms = 0;
-    uint32_t trial = 0;  // 0: an ordinary call
+    uint32_t trial = 0;  // Probe number; 0 for an ordinary call.
 
     bool is_trial() const { return trial != 0; }
   };
-  // What a caller may want to tell: from the trip to the last good trial it is one outage, however
-  // many trials fail in between.
+  // The start or end of an outage, for logging. An outage lasts from the trip to the last
+  // successful probe, regardless of failed probes in between.
   struct Change {
-    State to = State::kClosed;                   // kOpen or kClosed
-    uint32_t calls = 0, failures = 0, slow = 0;  // kOpen: those of the window
-    base::DurationMs ms = 0;  // kOpen: until the first trial; kClosed: since then
-    uint64_t refused = 0;     // kClosed: calls that it spared the peer
+    State to = State::kClosed;  // kOpen or kClosed.
+    uint32_t calls = 0, failures = 0, slow = 0;  // kOpen: the counts in the window.
+    base::DurationMs ms = 0;  // kOpen: time until the first probe. kClosed: length of the outage.
+    uint64_t refused = 0;  // kClosed: calls rejected during the outage.
   };
 
-  // For people.
+  // The breaker's state and counters, for status reports.
   struct View {
     State state = State::kClosed;
-    // From the trip on, also while trials fail; from the last good trial on; from when a person
-    // decided. Empty: never tripped.
+    // Time of the trip while open or half-open; otherwise of the last close or mode change. Empty
+    // if none of these has happened.
     std::optional<base::SteadyMs> since_ms;
-    uint32_t calls = 0, failures = 0, slow = 0;  // of the window
-    uint64_t refused = 0;                        // since the last trip
-    base::DurationMs trial_in_ms = 0;            // kOpen: 0 when the next call is one
+    uint32_t calls = 0, failures = 0, slow = 0;  // Counts in the window.
+    uint64_t refused = 0;  // Calls rejected since the last trip.
+    // kOpen: time until a probe is admitted; 0 if the next call is one.
+    base::DurationMs trial_in_ms = 0;
 
     bool operator==(const View&) const = default;
   };
 
   explicit CircuitBreaker(const Config& config);
 
-  // Empty: refused. Report every permit once. A trial that is not reported within `lease_ms`, which
-  // is longer than the call may take, makes room for another and decides nothing any more.
+  // Returns a permit, or empty if the call is rejected. Report every permit exactly once.
+  // `lease_ms` must exceed the call's timeout: a probe that is not reported within it can lose its
+  // slot to another probe, and its outcome is then ignored.
   std::optional<Permit> acquire(base::SteadyMs now_ms, base::DurationMs lease_ms);
-  // Whether acquire() would give a permit now, for who can choose whom to ask. Changes nothing.
+  // Returns whether acquire() would issue a permit now, without changing state. For load balancing.
   bool lets_pass(base::SteadyMs now_ms) const;
+  // Records the outcome of a call. Returns a Change if this starts or ends an outage.
   std::optional<Change> report(const Permit& permit, Outcome outcome, base::SteadyMs now_ms,
                                base::Random& random);
 
-  // What is known stays known, unless the mode is another.
+  // Applies a new configuration. The state is reset only if the mode changes, and the counts only
+  // if the window length changes.
   void configure(const Config& config, base::SteadyMs now_ms);
 
-  // As of the last call: an open breaker whose time is over still says open until somebody asks to
-  // pass.
+  // Returns the state as of the last call. An open breaker becomes half-open only in acquire(),
+  // even if its open period has already ended.
   State state() const;
   View view(base::SteadyMs now_ms) const;
-  // How long a refused caller should wait, at least 1.
+  // Returns how long a rejected caller should wait before it retries; at least 1 ms.
   base::DurationMs retry_after_ms(base::SteadyMs now_ms) const;
 
  private:
   struct Bucket {
-    int64_t number = -1;  // of its tenth of a window since time began
+    int64_t number = -1;  // Time divided by the bucket length, a tenth of the window.
     uint32_t calls = 0, failures = 0, slow = 0;
   };
   struct Trial {
-    uint32_t number = 0;  // 0: free
+    uint32_t number = 0;  // 0 if the slot is free.
     base::SteadyMs lease_until_ms = 0;
   };
   static constexpr size_t kBuckets = 10;
@@ -120,10 +131,11 @@ class CircuitBreaker {
   void count_locked(Outcome outcome, bool slow, base::SteadyMs now_ms);
   Bucket sum_locked(base::SteadyMs now_ms) const;
 
-  // The generation in which everybody passes, 0 where not: all that an ordinary call reads.
+  // The current generation if all calls are admitted, otherwise 0. Lock-free fast path of
+  // acquire().
   std::atomic<uint64_t> passing_{0};
 
-  mutable std::mutex mutex_;  // guards what follows
+  mutable std::mutex mutex_;  // Guards the members below.
   Config config_;
   State state_ = State::kClosed;
   uint64_t generation_ = 0;
@@ -131,10 +143,10 @@ class CircuitBreaker {
   base::SteadyMs open_until_ms_ = 0;
   base::SteadyMs tripped_at_ms_ = 0;
   std::optional<base::SteadyMs> closed_at_ms_;
-  uint64_t refused_ = 0;                 // since the trip
-  int64_t silences_ = 0;                 // in a row
-  base::SteadyMs first_silence_ms_ = 0;  // when the first of them ended
-  // Half-open only.
+  uint64_t refused_ = 0;  // Since the last trip.
+  int64_t silences_ = 0;
+  base::SteadyMs first_silence_ms_ = 0;  // End of the first consecutive timeout.
+  // Used only while half-open.
   std::array<Trial, kTrialsMax> trials_{};
   uint32_t last_trial_ = 0;
   int64_t good_trials_ = 0;

@@ -32,7 +32,7 @@ class CircuitBreakerTest : public ::testing::Test {
   CircuitBreaker breaker_{CircuitBreaker::Config{}};
 };
 
-TEST_F(CircuitBreakerTest, FewFailuresDoNotTripIt) {
+TEST_F(CircuitBreakerTest, OpensOnlyAfterMinimumNumberOfCalls) {
   for (int i = 0; i < 19; ++i) call(Outcome::kFailure);
   EXPECT_EQ(breaker_.state(), State::kClosed);
   call(Outcome::kFailure);
@@ -40,17 +40,17 @@ TEST_F(CircuitBreakerTest, FewFailuresDoNotTripIt) {
   EXPECT_FALSE(breaker_.acquire(now_ms_, kLeaseMs));
 }
 
-TEST_F(CircuitBreakerTest, WhoeverHangsIsNotAskedUntilItsGoodHourIsForgotten) {
+TEST_F(CircuitBreakerTest, ConsecutiveTimeoutsOpenDespiteEarlierSuccesses) {
   for (int i = 0; i < 1'000; ++i) call(Outcome::kSuccess);
   for (int i = 0; i < 19; ++i) call(Outcome::kSilence);
-  call(Outcome::kSuccess);  // it was busy, and answers
+  call(Outcome::kSuccess);  // Resets the count of consecutive timeouts.
   for (int i = 0; i < 19; ++i) call(Outcome::kSilence);
   EXPECT_EQ(breaker_.state(), State::kClosed);
   call(Outcome::kSilence);
   EXPECT_EQ(breaker_.state(), State::kOpen);
 }
 
-TEST_F(CircuitBreakerTest, OnePauseIsNoHangHoweverManyWereWaiting) {
+TEST_F(CircuitBreakerTest, ConcurrentTimeoutsFromOnePauseDoNotOpen) {
   for (int i = 0; i < 1'000; ++i) call(Outcome::kSuccess);
   std::vector<CircuitBreaker::Permit> waiting;
   for (int i = 0; i < 40; ++i) waiting.push_back(*breaker_.acquire(now_ms_, kLeaseMs));
@@ -58,10 +58,10 @@ TEST_F(CircuitBreakerTest, OnePauseIsNoHangHoweverManyWereWaiting) {
   for (const auto& permit : waiting) breaker_.report(permit, Outcome::kSilence, now_ms_, random_);
   EXPECT_EQ(breaker_.state(), State::kClosed);
   call(Outcome::kSilence, 300);
-  EXPECT_EQ(breaker_.state(), State::kOpen) << "who asked afterwards had no answer either";
+  EXPECT_EQ(breaker_.state(), State::kOpen) << "a call started after the pause timed out too";
 }
 
-TEST_F(CircuitBreakerTest, PeopleSeeOneOutageFromItsTripToTheLastGoodTrial) {
+TEST_F(CircuitBreakerTest, SnapshotShowsOneOutageFromTripToClose) {
   EXPECT_EQ(breaker_.view(now_ms_).since_ms, std::nullopt);
   trip();
   const base::SteadyMs tripped_ms = now_ms_;
@@ -78,14 +78,13 @@ TEST_F(CircuitBreakerTest, PeopleSeeOneOutageFromItsTripToTheLastGoodTrial) {
   EXPECT_EQ(breaker_.view(now_ms_).since_ms, now_ms_);
 }
 
-// Who can ask somebody else looks first.
-TEST_F(CircuitBreakerTest, ItSaysWhetherItWouldLetACallPassAndChangesNothingByIt) {
+TEST_F(CircuitBreakerTest, WouldAdmitPredictsAcquireWithoutChangingState) {
   EXPECT_TRUE(breaker_.lets_pass(now_ms_));
   trip();
   EXPECT_FALSE(breaker_.lets_pass(now_ms_));
   wait_until_open_time_is_over();
   EXPECT_TRUE(breaker_.lets_pass(now_ms_));
-  EXPECT_EQ(breaker_.state(), State::kOpen) << "nobody has tried";
+  EXPECT_EQ(breaker_.state(), State::kOpen) << "only acquire() makes it half-open";
   call(Outcome::kSuccess);
   std::vector<CircuitBreaker::Permit> trials;
   while (breaker_.lets_pass(now_ms_)) trials.push_back(*breaker_.acquire(now_ms_, kLeaseMs));
@@ -99,14 +98,14 @@ TEST_F(CircuitBreakerTest, ItSaysWhetherItWouldLetACallPassAndChangesNothingByIt
   EXPECT_TRUE(breaker_.lets_pass(now_ms_));
 }
 
-TEST_F(CircuitBreakerTest, FailuresOlderThanTheWindowAreForgotten) {
+TEST_F(CircuitBreakerTest, FailuresOutsideWindowAreNotCounted) {
   for (int i = 0; i < 19; ++i) call(Outcome::kFailure);
   now_ms_ += 11'000;
   for (int i = 0; i < 19; ++i) call(Outcome::kFailure);
   EXPECT_EQ(breaker_.state(), State::kClosed);
 }
 
-TEST_F(CircuitBreakerTest, SlowCallsTripItToo) {
+TEST_F(CircuitBreakerTest, SlowCallsOpenBreaker) {
   for (int i = 0; i < 20 && breaker_.state() == State::kClosed; ++i) {
     const auto permit = breaker_.acquire(now_ms_, kLeaseMs);
     breaker_.report(*permit, Outcome::kSuccess, now_ms_ + 1'000, random_);
@@ -114,7 +113,7 @@ TEST_F(CircuitBreakerTest, SlowCallsTripItToo) {
   EXPECT_EQ(breaker_.state(), State::kOpen);
 }
 
-TEST_F(CircuitBreakerTest, ThreeGoodTrialsCloseItAndOneBadOneOpensItForLonger) {
+TEST_F(CircuitBreakerTest, FailedProbeExtendsOpenPeriodAndThreeSuccessesClose) {
   trip();
   const base::DurationMs first_ms = breaker_.retry_after_ms(now_ms_);
   wait_until_open_time_is_over();
@@ -126,8 +125,8 @@ TEST_F(CircuitBreakerTest, ThreeGoodTrialsCloseItAndOneBadOneOpensItForLonger) {
   EXPECT_EQ(breaker_.state(), State::kClosed);
 }
 
-// Two lines in a log, not one for each trial.
-TEST_F(CircuitBreakerTest, AnOutageIsToldWhenItBeginsAndWhenItEnds) {
+// An outage must produce two log lines, not one per probe.
+TEST_F(CircuitBreakerTest, ReportsChangeOnlyAtStartAndEndOfOutage) {
   std::vector<CircuitBreaker::Change> changes;
   const auto ask = [&](Outcome outcome) {
     const auto permit = breaker_.acquire(now_ms_, kLeaseMs);
@@ -135,7 +134,7 @@ TEST_F(CircuitBreakerTest, AnOutageIsToldWhenItBeginsAndWhenItEnds) {
     if (const auto change = breaker_.report(*permit, outcome, now_ms_, random_))
       changes.push_back(*change);
   };
-  for (int i = 0; i < 25; ++i) ask(Outcome::kFailure);  // five are refused
+  for (int i = 0; i < 25; ++i) ask(Outcome::kFailure);  // The last five are rejected.
   ASSERT_EQ(changes.size(), 1u);
   EXPECT_EQ(changes[0].to, State::kOpen);
   EXPECT_EQ(changes[0].failures, 20u);
@@ -143,7 +142,7 @@ TEST_F(CircuitBreakerTest, AnOutageIsToldWhenItBeginsAndWhenItEnds) {
   const base::SteadyMs tripped_at_ms = now_ms_;
   wait_until_open_time_is_over();
   ask(Outcome::kFailure);
-  EXPECT_EQ(changes.size(), 1u) << "a failed trial is the same outage";
+  EXPECT_EQ(changes.size(), 1u) << "a failed probe belongs to the same outage";
   wait_until_open_time_is_over();
   for (int i = 0; i < 3; ++i) ask(Outcome::kSuccess);
   ASSERT_EQ(changes.size(), 2u);
@@ -152,7 +151,7 @@ TEST_F(CircuitBreakerTest, AnOutageIsToldWhenItBeginsAndWhenItEnds) {
   EXPECT_EQ(changes[1].refused, 5u);
 }
 
-TEST_F(CircuitBreakerTest, AResultOfAnEarlierGenerationDecidesNothing) {
+TEST_F(CircuitBreakerTest, IgnoresOutcomeFromEarlierGeneration) {
   const auto slow_call = breaker_.acquire(now_ms_, kLeaseMs);
   trip();
   wait_until_open_time_is_over();
@@ -162,35 +161,35 @@ TEST_F(CircuitBreakerTest, AResultOfAnEarlierGenerationDecidesNothing) {
   EXPECT_EQ(breaker_.state(), State::kHalfOpen);
 }
 
-TEST_F(CircuitBreakerTest, TrialsThatNeverReportDoNotBlockItForEver) {
+TEST_F(CircuitBreakerTest, ExpiredProbeLeaseFreesSlot) {
   trip();
   wait_until_open_time_is_over();
   const auto lost = breaker_.acquire(now_ms_, kLeaseMs);
   ASSERT_TRUE(lost);
-  EXPECT_FALSE(breaker_.acquire(now_ms_, kLeaseMs)) << "the first goes alone";
+  EXPECT_FALSE(breaker_.acquire(now_ms_, kLeaseMs)) << "the first probe must run alone";
   now_ms_ += kLeaseMs;
   call(Outcome::kSuccess);
   for (int i = 0; i < 3; ++i) ASSERT_TRUE(breaker_.acquire(now_ms_, kLeaseMs));
   EXPECT_FALSE(breaker_.acquire(now_ms_, kLeaseMs));
   breaker_.report(*lost, Outcome::kFailure, now_ms_, random_);
-  EXPECT_EQ(breaker_.state(), State::kHalfOpen) << "another trial has its place";
+  EXPECT_EQ(breaker_.state(), State::kHalfOpen) << "the expired probe must be ignored";
 }
 
-TEST_F(CircuitBreakerTest, ALostTrialDoesNotCostWhatTheOthersHaveShown) {
+TEST_F(CircuitBreakerTest, UnreportedProbeDoesNotPreventClosing) {
   trip();
   wait_until_open_time_is_over();
   call(Outcome::kSuccess);
-  ASSERT_TRUE(breaker_.acquire(now_ms_, kLeaseMs));  // never reported
+  ASSERT_TRUE(breaker_.acquire(now_ms_, kLeaseMs));  // Never reported.
   for (int i = 0; i < 2; ++i) call(Outcome::kSuccess);
   EXPECT_EQ(breaker_.state(), State::kClosed);
 }
 
-TEST_F(CircuitBreakerTest, APersonMayForceItAndWhatRanBeforeDecidesNothingAfterwards) {
+TEST_F(CircuitBreakerTest, ForcedOpenRejectsCallsAndInvalidatesPermits) {
   const auto before = breaker_.acquire(now_ms_, kLeaseMs);
   breaker_.configure({.mode = CircuitBreaker::Mode::kForcedOpen}, now_ms_);
   EXPECT_EQ(breaker_.state(), State::kForcedOpen);
   now_ms_ += 3'600'000;
-  EXPECT_FALSE(breaker_.acquire(now_ms_, kLeaseMs)) << "no trial comes by itself";
+  EXPECT_FALSE(breaker_.acquire(now_ms_, kLeaseMs)) << "forced open must admit no probe";
   EXPECT_EQ(breaker_.view(now_ms_).since_ms, now_ms_ - 3'600'000);
   breaker_.configure({}, now_ms_);
   breaker_.report(*before, Outcome::kFailure, now_ms_, random_);
@@ -199,15 +198,15 @@ TEST_F(CircuitBreakerTest, APersonMayForceItAndWhatRanBeforeDecidesNothingAfterw
   EXPECT_EQ(breaker_.view(now_ms_).calls, 1u);
 }
 
-TEST_F(CircuitBreakerTest, ObservingItCountsAndLetsEverybodyPass) {
+TEST_F(CircuitBreakerTest, ObservingModeCountsAndAdmitsAllCalls) {
   breaker_.configure({.mode = CircuitBreaker::Mode::kObserving}, now_ms_);
   for (int i = 0; i < 100; ++i) call(Outcome::kFailure);
   EXPECT_EQ(breaker_.state(), State::kObserving);
   EXPECT_EQ(breaker_.view(now_ms_).failures, 100u);
 }
 
-// One random history on a clock of its own, with callers who are slow, cancel or never report, and
-// a person who now and then forces it.
+// Runs one random history on a virtual clock, with callers that are slow, cancel or never report,
+// and with occasional mode changes.
 class RandomHistory {
  public:
   explicit RandomHistory(uint64_t seed) : random_(seed) {}
@@ -225,7 +224,7 @@ class RandomHistory {
  private:
   struct Call {
     CircuitBreaker::Permit permit;
-    int life;  // which of the breaker's states admitted it
+    int life;  // Number of state transitions seen before it was admitted.
     base::SteadyMs lease_until_ms;
   };
   static constexpr base::DurationMs kLeaseMs = 50;
@@ -253,7 +252,7 @@ class RandomHistory {
     const auto before = breaker_.view(now_ms_);
     breaker_.report(call->permit, static_cast<Outcome>(below(4)), now_ms_, random_);
     if (call->life != life_) {
-      EXPECT_EQ(breaker_.view(now_ms_), before) << "a result of an earlier state counted";
+      EXPECT_EQ(breaker_.view(now_ms_), before) << "an outcome from an earlier state was counted";
     }
     running_.erase(call);
     look();
@@ -263,14 +262,14 @@ class RandomHistory {
     state_ = breaker_.state();
     ++life_;
   }
-  // Whatever happened, a healthy peer is asked again within one open time and one lease, and a few
-  // calls later everything is as if nothing had been.
+  // Checks liveness: after one open period and one lease the breaker admits probes, and it closes
+  // if they succeed.
   void come_to_rest() {
     if (config_.mode != CircuitBreaker::Mode::kAutomatic) return;
     now_ms_ += config_.open_max_ms * 12 / 10 + kLeaseMs;
     for (int64_t call = 0; call < config_.trials; ++call) {
       const auto permit = breaker_.acquire(now_ms_, kLeaseMs);
-      ASSERT_TRUE(permit) << "stuck";
+      ASSERT_TRUE(permit) << "the breaker admits no probe";
       breaker_.report(*permit, Outcome::kSuccess, now_ms_, random_);
     }
     EXPECT_EQ(breaker_.state(), State::kClosed);
@@ -291,7 +290,7 @@ class RandomHistory {
 };
 
 // BOOKSTORE_HISTORIES=1000000 takes ten seconds.
-TEST(CircuitBreakerHistories, NeverStuckNoLateResultCountedAndNoTrialTooMany) {
+TEST(CircuitBreakerHistories, RandomHistoriesKeepSafetyAndLiveness) {
   const char* const wanted = std::getenv("BOOKSTORE_HISTORIES");
   const uint64_t histories = wanted == nullptr ? 30'000 : std::strtoull(wanted, nullptr, 10);
   ASSERT_GT(histories, 0u);

@@ -21,7 +21,7 @@ std::string_view to_text(Work work) {
 CallPolicy FailurePolicy::of(const Target& target) const {
   const auto found = calls.find(target);
   CallPolicy policy = found == calls.end() ? CallPolicy() : found->second;
-  // A breaker would outlast an election.
+  // An open breaker would block Raft messages for longer than an election takes.
   if (target.second == Work::kConsensus) policy.breaker.mode = CircuitBreaker::Mode::kObserving;
   return policy;
 }

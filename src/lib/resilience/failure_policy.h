@@ -16,48 +16,53 @@
 
 namespace bookstore::resilience {
 
-// What a call is for. Each kind has its own breaker at a target, so that slow searches keep no
-// order from being checked.
+// The purpose of a call. Each traffic class has its own circuit breaker per target, so that slow
+// searches, for example, cannot block the checks of an order.
 enum class Work : uint8_t {
-  kCheckout,    // a shopper waits for the order's answer
-  kExecution,   // an accepted order waits
-  kBrowse,      // a reader waits for a page
-  kBackground,  // nobody waits, or an operator does
-  kConsensus,   // between executors: the protocol judges by itself who answers
+  kCheckout,  // A shopper is waiting for the checkout response.
+  kExecution,  // An accepted order is being executed.
+  kBrowse,  // A shopper is waiting for a page.
+  kBackground,  // Maintenance and operator calls.
+  kConsensus,  // Raft traffic between executors, which has its own failure detection.
 };
 inline constexpr std::array kWorks = {Work::kCheckout, Work::kExecution, Work::kBrowse,
                                       Work::kBackground, Work::kConsensus};
 std::string_view to_text(Work work);
 
+// Deadline, retry, hedging and breaker settings for one target and traffic class.
 struct CallPolicy {
-  base::DurationMs deadline_ms = 60'000;  // of one call, its retries included
-  // Kept for it while others run before it; with less left it is not begun.
+  base::DurationMs deadline_ms = 60'000;  // For one call, including its retries.
+  // Time reserved for this call while earlier calls run. With less remaining, it is not started.
+  // "least_ms" in the policy file.
   base::DurationMs least_ms = 0;
-  int64_t retries = 2;                  // of one call, where they are harmless
-  int64_t retry_percent = 10;           // of all calls, in the long run (RetryBudget)
-  base::DurationMs hedge_after_ms = 0;  // a second call beside a late one; 0: none
+  int64_t retries = 2;  // Maximum per call; idempotent calls only.
+  int64_t retry_percent = 10;  // Long-run limit on retries, in percent of calls (RetryBudget).
+  base::DurationMs hedge_after_ms = 0;  // Delay before a hedged request; 0 disables hedging.
   CircuitBreaker::Config breaker = {};
 };
 
-// What an order does without fraud detection. Without verification or the card's vault there is no
-// such choice: nothing is sold.
+// How checkout handles an order while fraud detection is unavailable. Verification and the card
+// vault have no such fallback: without them, no order is accepted.
 enum class WithoutFraud : uint8_t { kAcceptSmall, kReview, kRefuse };
 
-// A value; data/failure_policy.json in memory. By itself it is patient, for targets and tests that
-// no file names.
+// In-memory form of data/failure_policy.json. The defaults are lenient; they apply to tests and to
+// targets that the file does not list.
 struct FailurePolicy {
   using Target = std::pair<std::string, Work>;
 
   std::string name = "none";
   std::map<Target, CallPolicy> calls;
   WithoutFraud without_fraud = WithoutFraud::kAcceptSmall;
-  int64_t small_minor = 5'000;                 // amounts up to it are small
-  CircuitBreaker::Config common_breaker = {};  // to be shown: each of `calls` has its own
+  int64_t small_minor = 5'000;  // Largest amount that kAcceptSmall accepts, in minor units.
+  // For display only; each entry of `calls` has its own copy.
+  CircuitBreaker::Config common_breaker = {};
 
+  // Returns the policy for `target`, or the defaults. Breakers for kConsensus only observe.
   CallPolicy of(const Target& target) const;
 };
 
-// The policy that a process goes by, and what operators have said over it. Any thread.
+// The failure policy that a process currently uses, plus the operators' breaker overrides.
+// Thread-safe.
 class PolicyInForce {
  public:
   using Target = FailurePolicy::Target;
@@ -65,28 +70,29 @@ class PolicyInForce {
 
   explicit PolicyInForce(FailurePolicy policy = {});
 
-  // What every client and every order goes by, unless it is given another.
+  // Returns the process-wide instance, the default for all clients and checkouts.
   static PolicyInForce& of_process();
 
   std::shared_ptr<const FailurePolicy> now() const;
+  // Replaces the policy and clears load_error(). Overrides stay in effect.
   void use(FailurePolicy policy);
-  // A later one was no good, so that this one stays; empty again with the next that is.
+  // Records why a newer policy file was rejected. The current policy stays active.
   void refuse(std::string why);
   std::string complaint() const;
 
-  // An operator's word over the file's, until it is released (orders/forced_breakers.h). kAutomatic
-  // releases it.
+  // Overrides the breaker mode of the policy file until clear_override() is called (see
+  // orders/forced_breakers.h). Mode::kAutomatic clears the override.
   void force(const Target& target, Mode mode);
   void release(const Target& target);
   std::map<Target, Mode> forced() const;
 
-  // As now(), and forced().
+  // Returns the policy for `target` with any override applied.
   CallPolicy of(const Target& target) const;
-  // Another one after each change.
+  // Returns a number that increases with every change of the policy or the overrides.
   uint64_t version() const { return version_.load(std::memory_order_acquire); }
 
  private:
-  mutable std::mutex mutex_;  // guards what follows
+  mutable std::mutex mutex_;  // Guards the members below.
   std::shared_ptr<const FailurePolicy> policy_;
   std::string complaint_;
   std::map<Target, Mode> forced_;

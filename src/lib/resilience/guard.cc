@@ -6,9 +6,9 @@
 namespace bookstore::resilience {
 namespace {
 
-// A caller reports a little after its call's deadline.
+// Added to a probe's lease, because a caller reports shortly after the call's deadline.
 constexpr base::DurationMs kReportMs = 1'000;
-// A well process on a busy machine can be silent for less.
+// A healthy process on a busy host can pause this long, so shorter timeouts prove nothing.
 constexpr base::DurationMs kTellingSilenceMs = 100;
 
 }  // namespace
@@ -29,7 +29,8 @@ Guard::Guard(FailurePolicy::Target target, const PolicyInForce& policies)
 void Guard::follow(base::SteadyMs now_ms) {
   if (version_.load(std::memory_order_acquire) == policies_.version()) return;
   const std::lock_guard lock(following_);
-  const uint64_t version = policies_.version();  // before the policy: a later one is seen again
+  // Read before the policy, so that a concurrent change is picked up by the next call.
+  const uint64_t version = policies_.version();
   if (version_.load(std::memory_order_relaxed) == version) return;
   const CallPolicy policy = policies_.of(target_);
   deadline_ms_ = policy.deadline_ms;

@@ -12,35 +12,38 @@
 
 namespace bookstore::resilience {
 
-// All that stands between a caller and one target for one kind of work: how long a call may take,
-// whether there is one, and whether it may be repeated. Follows the policy in force. Any thread.
+// Combines the deadline, circuit breaker and retry budget for one target and traffic class. Picks
+// up changes of the active policy automatically. Thread-safe.
 class Guard {
  public:
-  // `policies` outlives it.
+  // `policies` must outlive the guard.
   Guard(FailurePolicy::Target target, const PolicyInForce& policies);
 
   struct Admission {
-    base::DurationMs time_ms = 0;  // of the call: what it has, and what it may have
+    // The smaller of the caller's remaining time and the policy's deadline.
+    base::DurationMs time_ms = 0;
     std::optional<CircuitBreaker::Permit> permit;
-    // Its caller has lost his time elsewhere: when this call runs out of it, the target is not to
-    // blame.
+    // True if the caller had little time left, so that a timeout must not count against the target.
     bool hurried = false;
   };
-  // `left_ms`: what is left of its caller's time. No permit: spared by the breaker or, with
-  // `time_ms` 0, too late to be of any use.
+  // Decides whether a call may start. `remaining_ms` is the time until the caller's deadline; a
+  // long poll may use all of it. If the result has no permit, either too little time remains
+  // (`timeout_ms` is 0) or the breaker rejected the call.
   Admission admit(base::DurationMs left_ms, bool long_poll, base::SteadyMs now_ms);
-  // After `retries` repetitions. A trial is one call: its failure says enough.
+  // Returns whether a call that was retried `retries` times may be retried again, and if so charges
+  // the retry budget. A half-open probe is never retried.
   bool may_retry(const CircuitBreaker::Permit& permit, int retries);
-  // How long a call may be without an answer before a second one is sent beside it; 0: for ever.
+  // Returns the delay after which a hedged request is sent, or 0 if hedging is disabled.
   base::DurationMs hedge_after_ms(base::SteadyMs now_ms);
-  // A hedge is paid for as a retry is, and a target that is in doubt gets none.
+  // Returns whether a hedged request may be sent, which requires a closed breaker, and if so
+  // charges the retry budget.
   bool may_hedge();
   base::DurationMs deadline_ms() const { return deadline_ms_; }
 
   CircuitBreaker& breaker() { return breaker_; }
   const CircuitBreaker& breaker() const { return breaker_; }
   const FailurePolicy::Target& target() const { return target_; }
-  // Before somebody looks: a change may have come since the last call.
+  // Applies policy changes made since the last call. Call it before reading the breaker's state.
   void follow(base::SteadyMs now_ms);
 
  private:

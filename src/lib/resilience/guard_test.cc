@@ -11,7 +11,7 @@ const FailurePolicy::Target kFraud{"fraud", Work::kCheckout};
 
 class GuardTest : public ::testing::Test {
  protected:
-  // A request to a target that is gone: how often it is called.
+  // Simulates one request to a target that is down. Returns the number of attempts.
   int calls_of_one_request() {
     const auto admission = guard_.admit(2'000, false, now_ms_);
     if (!admission.permit) return 0;
@@ -32,34 +32,34 @@ class GuardTest : public ::testing::Test {
   base::SteadyMs now_ms_ = 1'000'000;
 };
 
-TEST_F(GuardTest, ADeadTargetCostsHardlyMoreThanACallARequest) {
-  // So rarely that the breaker never has enough to judge by: the budget alone keeps it down.
+TEST_F(GuardTest, RetryBudgetLimitsAttemptsToFailingTarget) {
+  // Requests are too rare to trip the breaker, so only the retry budget limits the attempts.
   EXPECT_LE(calls_a_request(100, 1'000), 1.2);
 }
 
-TEST_F(GuardTest, ADeadTargetThatManyAskForIsSpared) {
+TEST_F(GuardTest, BreakerRejectsMostCallsToFailingTarget) {
   EXPECT_LE(calls_a_request(1'000, 10), 0.2);
 }
 
-TEST_F(GuardTest, AMomentsTroubleMayBeRetried) {
+TEST_F(GuardTest, AllowsConfiguredNumberOfRetries) {
   const auto admission = guard_.admit(2'000, false, now_ms_);
   EXPECT_TRUE(guard_.may_retry(*admission.permit, 0));
   EXPECT_TRUE(guard_.may_retry(*admission.permit, 1));
-  EXPECT_FALSE(guard_.may_retry(*admission.permit, 2)) << "two for one call";
+  EXPECT_FALSE(guard_.may_retry(*admission.permit, 2)) << "at most two retries per call";
 }
 
-TEST_F(GuardTest, ACallHasThePolicysTimeOrWhatIsLeftOfItsCallers) {
+TEST_F(GuardTest, TimeoutIsMinimumOfPolicyAndCallerDeadline) {
   FailurePolicy policy;
   policy.calls[kFraud].deadline_ms = 300;
   policy.calls[kFraud].least_ms = 20;
   policies_.use(policy);
   EXPECT_EQ(guard_.admit(2'000, false, now_ms_).time_ms, 300);
   EXPECT_EQ(guard_.admit(120, false, now_ms_).time_ms, 120);
-  EXPECT_EQ(guard_.admit(2'000, true, now_ms_).time_ms, 2'000) << "it is meant to wait";
-  EXPECT_FALSE(guard_.admit(19, false, now_ms_).permit) << "nobody would hear its answer";
+  EXPECT_EQ(guard_.admit(2'000, true, now_ms_).time_ms, 2'000) << "a long poll is not capped";
+  EXPECT_FALSE(guard_.admit(19, false, now_ms_).permit) << "less than least_ms remains";
 }
 
-TEST_F(GuardTest, AnOperatorsWordHoldsOverTheFilesUntilItIsReleased) {
+TEST_F(GuardTest, OverrideSurvivesPolicyReloadUntilCleared) {
   policies_.force(kFraud, CircuitBreaker::Mode::kForcedOpen);
   EXPECT_FALSE(guard_.admit(2'000, false, now_ms_).permit);
   policies_.use({});
@@ -68,7 +68,7 @@ TEST_F(GuardTest, AnOperatorsWordHoldsOverTheFilesUntilItIsReleased) {
   EXPECT_TRUE(guard_.admit(2'000, false, now_ms_).permit);
 }
 
-TEST_F(GuardTest, BetweenExecutorsNothingIsEverSpared) {
+TEST_F(GuardTest, ConsensusCallsAreNeverRejected) {
   Guard peers({"executor", Work::kConsensus}, policies_);
   for (int i = 0; i < 100; ++i) {
     const auto admission = peers.admit(2'000, false, now_ms_);

@@ -10,11 +10,12 @@ namespace {
 
 constexpr base::DurationMs kWindowMs = 100;
 constexpr int64_t kWindowRequests = 20;
-constexpr double kTolerance = 1.25;  // times what is usual
-constexpr double kLearning = 0.05;   // the weight of one window in what is usual
+constexpr double kTolerance = 1.25;  // Tolerated latency as a multiple of the baseline.
+constexpr double kLearning = 0.05;  // Weight of one window in the baseline.
 constexpr double kProbe = 1.1;
-constexpr double kStepUnused = 0.98;  // a flood must not find the doors wide open
-// The effect of a change shows a window later: larger steps would swing.
+// Decays an unused limit, so that overload does not start at a high one.
+constexpr double kStepUnused = 0.98;
+// A change takes effect one window later, so larger steps would oscillate.
 constexpr double kStepDown = 0.85, kStepUp = 1.1;
 
 }  // namespace
@@ -42,10 +43,11 @@ void LatencyLimit::learn(double usual_ms) {
 }
 
 void LatencyLimit::judge(double mean_ms, bool full) {
-  // When full, just enough to try a few more: where those make nobody slower, more and more follow.
+  // When saturated, learn a baseline that tolerates just a small increase of the limit. If latency
+  // does not rise with it, the limit keeps growing.
   if (limit_ < kProbe * static_cast<double>(config_.min))
     learn(full ? mean_ms * kProbe / kTolerance : mean_ms);
-  // Little's law: where no more get through, the time of each goes with their number.
+  // By Little's law, latency is proportional to concurrency once throughput has peaked.
   const double wanted_ms = static_cast<double>(tolerated_ms());
   const double step =
       !full ? kStepUnused : std::clamp(wanted_ms / std::max(mean_ms, 1.0), kStepDown, kStepUp);

@@ -6,34 +6,35 @@
 
 namespace bookstore::resilience {
 
-// How many requests may run at once, where the lines that they stand in are at others and only the
-// whole time can be measured (AdaptiveLimit sees its own line). More, while more are wanted and
-// each takes hardly longer than usual; fewer, when it takes longer.
+// Concurrency limit driven by end-to-end latency; used by Admission. It is meant for requests that
+// queue in other processes, where queue time cannot be measured separately (compare AdaptiveLimit).
+// The limit rises while it is saturated and latency stays near the baseline, and falls when latency
+// exceeds the tolerance.
 //
-// What is usual is learned only near the lowest limit, to which it returns when it is not needed or
-// does not help. So a load that rises or lasts cannot raise it step by step, and a bank that needs
-// 200 ms from now on does. Pure; not thread safe.
+// The baseline is learned only near the minimum limit, to which the limit returns when more
+// concurrency is not needed or does not help. Rising or sustained load therefore cannot ratchet the
+// baseline up, while a permanently slower dependency does raise it. Not thread-safe.
 class LatencyLimit {
  public:
   struct Config {
-    int64_t min = 40;  // and at first
+    int64_t min = 40;  // Also the initial limit.
     int64_t max = 256;
-    base::DurationMs quick_ms = 50;  // is never too long, whatever is usual
+    base::DurationMs quick_ms = 50;  // Latency that is tolerated regardless of the baseline.
   };
 
   explicit LatencyLimit(const Config& config);
 
-  // A request has ended. `full`: others are kept out by the limit.
+  // Records a completed request. `saturated` is true if the limit is keeping other requests out.
   void note(base::DurationMs took_ms, bool full, base::SteadyMs now_ms);
   int64_t value() const { return static_cast<int64_t>(limit_); }
-  // Where requests take longer on average, the limit falls.
+  // Returns the mean latency above which the limit falls.
   base::DurationMs tolerated_ms() const;
 
  private:
   struct Window {
     base::SteadyMs began_ms = 0;
     int64_t requests = 0;
-    base::DurationMs took_ms = 0;  // together
+    base::DurationMs took_ms = 0;  // Sum over the window's requests.
     bool full = false;
   };
   void learn(double usual_ms);
@@ -41,7 +42,7 @@ class LatencyLimit {
 
   const Config config_;
   double limit_;
-  double usual_ms_ = 0;  // 0: not known yet
+  double usual_ms_ = 0;  // 0 until the first window has ended.
   Window window_;
 };
 

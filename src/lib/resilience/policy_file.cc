@@ -20,8 +20,8 @@ using Mode = CircuitBreaker::Mode;
 
 constexpr size_t kFileBytesMax = 64 * 1024;
 constexpr size_t kNameBytesMax = 48;
-// Four calls stand one behind the other at most, and a checkout of 2 s has 1.3 s for them. With
-// more kept for each, the first would never begin.
+// A checkout makes up to four sequential calls and has 1.3 s of its 2 s for them. With a larger
+// reserve per call, the first call would never start.
 constexpr base::DurationMs kCheckoutLeastMaxMs = 250;
 
 template <class T>
@@ -61,18 +61,18 @@ constexpr Choice kModes[] = {{"automatic", static_cast<int>(Mode::kAutomatic)},
 constexpr Choice kWithoutFraud[] = {{"accept_small", static_cast<int>(WithoutFraud::kAcceptSmall)},
                                     {"review", static_cast<int>(WithoutFraud::kReview)},
                                     {"refuse", static_cast<int>(WithoutFraud::kRefuse)}};
-// Where there is but one safe answer the file says it, for those who read it.
+// Where only one fallback is safe, the file must still state it, as documentation.
 constexpr Choice kRefuse[] = {{"refuse", 0}};
 constexpr Choice kGoOn[] = {{"go_on", 0}};
 constexpr Choice kWait[] = {{"wait", 0}};
 
-// Every kind of call that the file speaks of, and what an order may do without it.
+// A target and traffic class that the file must configure, with the fallbacks that it allows.
 struct Place {
   std::string_view target;
   Work work;
-  std::span<const Choice> without_it;  // empty: no order waits for it
+  std::span<const Choice> without_it;  // Empty if no order depends on the call.
 
-  // Nothing is at stake when these are answered twice at once.
+  // Only these calls are safe to run twice concurrently.
   bool may_hedge() const { return target == "suggestions" && work != Work::kBackground; }
 };
 const std::vector<Place>& places() {
@@ -91,12 +91,13 @@ absl::Status wrong(const std::string& pointer, const std::string& what) {
   return absl::InvalidArgumentError(absl::StrCat(pointer.empty() ? "/" : pointer, ": ", what));
 }
 
-// One object of the file. What is read is taken out of it, so that the end shows what is unknown.
+// Reads one JSON object of the file. Members are removed as they are read, so that
+// check_no_unknown_fields() can report the rest.
 class Fields {
  public:
   static absl::StatusOr<Fields> of(const json::Value* value, std::string pointer) {
     if (value == nullptr) return wrong(pointer, "is missing");
-    if (!value->is_object()) return wrong(pointer, "an object belongs here");
+    if (!value->is_object()) return wrong(pointer, "must be an object");
     return Fields(value->get_object(), std::move(pointer));
   }
 
@@ -140,7 +141,7 @@ class Fields {
   }
   absl::Status nothing_else() const {
     if (left_.empty()) return absl::OkStatus();
-    return wrong(at(left_.front().first), "is nothing that the policy knows");
+    return wrong(at(left_.front().first), "is not a known field");
   }
   std::string at(std::string_view name) const { return pointer_ + "/" + std::string(name); }
 
@@ -165,7 +166,7 @@ absl::Status read_breaker(Fields fields, bool all, Breaker& breaker) {
   return fields.nothing_else();
 }
 
-// `call` comes with the breaker that all have in common.
+// `call` must already hold the common breaker configuration, which the entry may override.
 absl::Status read_call(const Place& place, Fields fields, CallPolicy& call, FailurePolicy& policy) {
   for (const auto& number : kCallNumbers)
     BOOKSTORE_RETURN_IF_ERROR(fields.number(number, call, /*required=*/true));
@@ -199,7 +200,7 @@ absl::Status read_call(const Place& place, Fields fields, CallPolicy& call, Fail
 absl::Status read_calls(Fields fields, FailurePolicy& policy) {
   std::optional<Fields> target;
   std::string_view name;
-  for (const Place& place : places()) {  // those of one target stand together
+  for (const Place& place : places()) {  // Entries of one target are adjacent.
     if (place.target != name) {
       if (target) BOOKSTORE_RETURN_IF_ERROR(target->nothing_else());
       name = place.target;
@@ -242,7 +243,7 @@ absl::StatusOr<FailurePolicy> parse_failure_policy(std::string_view text) {
   const json::Value* name = fields.take("name");
   if (name == nullptr || !name->is_string() || name->get_string().empty() ||
       name->get_string().size() > kNameBytesMax) {
-    return wrong("/name", "a text of 1 to 48 bytes belongs here");
+    return wrong("/name", "must be a string of 1 to 48 bytes");
   }
   policy.name = std::string(name->get_string().c_str());
   BOOKSTORE_ASSIGN_OR_RETURN(Fields breaker, fields.object("breaker"));

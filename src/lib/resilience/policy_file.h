@@ -10,19 +10,21 @@
 
 namespace bookstore::resilience {
 
-// The form of data/failure_policy.json, which is built in. It says numbers, and chooses among what
-// is safe: nothing in it lets an unverified card pass.
+// Parses a failure policy in the format of data/failure_policy.json. The format offers only safe
+// fallbacks: no setting lets an unverified card pass.
 //
-// InvalidArgument is one sentence with the place: "/fraud/checkout/retries: must be from 0 to 5".
+// Returns InvalidArgument with a JSON pointer to the invalid value, for example
+// "/calls/fraud/checkout/retries: must be a whole number from 0 to 5".
 absl::StatusOr<FailurePolicy> parse_failure_policy(std::string_view text);
-// The same, with the file's name before it.
+// Reads and parses `file`. All errors are InvalidArgument and include the file name.
 absl::StatusOr<FailurePolicy> read_failure_policy(const std::filesystem::path& file);
+// Returns the policy that was embedded at build time.
 const FailurePolicy& built_in_failure_policy();
 
 std::string_view to_text(CircuitBreaker::Mode mode);
 std::optional<CircuitBreaker::Mode> mode_from_text(std::string_view text);
 
-// In the file's form, every number written out.
+// Returns the policy in the file format, with all defaults written out.
 json::Object to_json(const FailurePolicy& policy);
 
 }  // namespace bookstore::resilience

@@ -10,7 +10,7 @@
 namespace bookstore::resilience {
 namespace {
 
-// The house's policy with one place changed.
+// Returns the built-in policy with the value at `pointer` replaced, or removed if `value` is null.
 std::string with(const std::string& pointer, json::Value value) {
   json::Value document = *json::parse(built_in_policy_text());
   const size_t end = pointer.rfind('/');
@@ -28,24 +28,24 @@ std::string complaint(const std::string& text) {
   return base::str(parse_failure_policy(text).status().message());
 }
 
-TEST(PolicyFile, TheHousesNumbersArriveWhereTheyAreUsed) {
+TEST(PolicyFile, BuiltInPolicyHasExpectedValues) {
   const FailurePolicy& house = built_in_failure_policy();
   EXPECT_EQ(house.of({"verification", Work::kCheckout}).deadline_ms, 250);
   EXPECT_EQ(house.of({"verification", Work::kCheckout}).breaker.open_max_ms, 5'000);
   EXPECT_EQ(house.of({"payment", Work::kExecution}).breaker.slow_ms, 5'000);
-  EXPECT_EQ(house.of({"payment", Work::kExecution}).breaker.calls_min, 20) << "as for all";
+  EXPECT_EQ(house.of({"payment", Work::kExecution}).breaker.calls_min, 20) << "inherited";
   EXPECT_EQ(house.without_fraud, FailurePolicy().without_fraud);
   EXPECT_EQ(house.small_minor, FailurePolicy().small_minor);
 }
 
-TEST(PolicyFile, WhatIsShownCanBeGivenBack) {
+TEST(PolicyFile, JsonRoundTrips) {
   const json::Object shown = to_json(built_in_failure_policy());
   const auto again = parse_failure_policy(json::write(shown));
   ASSERT_TRUE(again.ok()) << again.status();
   EXPECT_EQ(json::write(to_json(*again)), json::write(shown));
 }
 
-TEST(PolicyFile, NoFileLetsAnUnverifiedCardPass) {
+TEST(PolicyFile, RejectsUnsafeFallbacks) {
   for (const char* place :
        {"/calls/verification/checkout/without_it", "/calls/payment/checkout/without_it",
         "/calls/executor/checkout/without_it"}) {
@@ -54,7 +54,7 @@ TEST(PolicyFile, NoFileLetsAnUnverifiedCardPass) {
   }
 }
 
-TEST(PolicyFile, ABadFileIsOneSentenceWithThePlace) {
+TEST(PolicyFile, ErrorsNameInvalidField) {
   EXPECT_EQ(complaint(with("/calls/fraud/checkout/retries", 6)),
             "/calls/fraud/checkout/retries: must be a whole number from 0 to 5");
   EXPECT_EQ(complaint(with("/calls/fraud/checkout/retries", "2")),
@@ -62,13 +62,13 @@ TEST(PolicyFile, ABadFileIsOneSentenceWithThePlace) {
   EXPECT_EQ(complaint(with("/calls/fraud/checkout/retries", nullptr)),
             "/calls/fraud/checkout/retries: is missing");
   EXPECT_EQ(complaint(with("/calls/fraud/checkout/deadline", 1)),
-            "/calls/fraud/checkout/deadline: is nothing that the policy knows");
+            "/calls/fraud/checkout/deadline: is not a known field");
   EXPECT_EQ(complaint(with("/calls/fraud/checkout/without_it", "accept")),
             "/calls/fraud/checkout/without_it: must be accept_small or review or refuse");
   EXPECT_EQ(complaint(with("/calls/payment/execution/breaker/open_max_ms", 1)),
             "/calls/payment/execution/breaker/open_max_ms: must not be below open_min_ms");
   EXPECT_EQ(complaint(with("/calls/frod", json::Object())),
-            "/calls/frod: is nothing that the policy knows");
+            "/calls/frod: is not a known field");
   EXPECT_EQ(complaint(with("/calls/inventory", nullptr)), "/calls/inventory: is missing");
   EXPECT_EQ(complaint(with("/breaker/mode", "off")),
             "/breaker/mode: must be automatic or forced_open or observing");
@@ -83,7 +83,7 @@ TEST(PolicyFile, ABadFileIsOneSentenceWithThePlace) {
             "cannot read /nowhere/policy.json: No such file or directory");
 }
 
-TEST(PolicyFile, OnlySuggestionsAreHedgedAndWithinTheirTime) {
+TEST(PolicyFile, AllowsHedgingOnlyForSuggestionsWithinDeadline) {
   EXPECT_EQ(complaint(with("/calls/suggestions/browse/hedge_after_ms", 100)), "");
   EXPECT_EQ(
       complaint(with("/calls/suggestions/browse/hedge_after_ms", 1'000)),
@@ -93,7 +93,7 @@ TEST(PolicyFile, OnlySuggestionsAreHedgedAndWithinTheirTime) {
             "be hedged");
 }
 
-TEST(PolicyFile, TheBreakerOfAllIsShownAsTheFileHasIt) {
+TEST(PolicyFile, JsonIncludesCommonBreakerSettings) {
   const json::Value shown = to_json(*parse_failure_policy(with("/breaker/calls_min", 7)));
   EXPECT_EQ(shown.at_pointer("/breaker/calls_min").as_int64(), 7);
 }

@@ -6,21 +6,23 @@
 
 namespace bookstore::resilience {
 
-// Retries to one target: each call earns a part of one, and a few are in reserve for a moment's
-// trouble. What is down for longer is asked hardly more often than once a request, however many
-// retries each call would be allowed. Any thread.
+// Token bucket that limits retries and hedged requests to one target; used by Guard. Each call
+// earns a fraction of a token, and a small reserve covers brief failures. A target that stays down
+// therefore receives little more than one attempt per request, regardless of the per-call retry
+// limit. Thread-safe.
 class RetryBudget {
  public:
   static constexpr int64_t kReserve = 10;
 
+  // Credits `percent` hundredths of a token for one call.
   void on_call(int64_t percent) {
     int64_t now = hundredths_.load(std::memory_order_relaxed);
-    if (now >= kFull) return;  // as nearly always: nothing is written
+    if (now >= kFull) return;  // The common case needs no write.
     while (!hundredths_.compare_exchange_weak(now, std::min(kFull, now + percent),
                                               std::memory_order_relaxed)) {
     }
   }
-  // Whether there is one; it is spent.
+  // Spends one token. Returns false if none is available.
   bool take() {
     int64_t now = hundredths_.load(std::memory_order_relaxed);
     while (now >= 100) {

@@ -11,19 +11,19 @@ void log_change(const resilience::FailurePolicy::Target& target,
   if (change.to == resilience::CircuitBreaker::State::kClosed) {
     telemetry::log(telemetry::Level::kInfo, "breaker_closed",
                    {{"peer", target.first},
-                    {"work", std::string(resilience::to_text(target.second))},
+                    {"traffic_class", std::string(resilience::to_text(target.second))},
                     {"open_ms", std::to_string(change.ms)},
-                    {"refused", std::to_string(change.refused)}});
+                    {"rejected", std::to_string(change.refused)}});
     return;
   }
   telemetry::log(telemetry::Level::kWarning, "breaker_opened",
                  {{"peer", target.first},
-                  {"work", std::string(resilience::to_text(target.second))},
+                  {"traffic_class", std::string(resilience::to_text(target.second))},
                   {"calls", std::to_string(change.calls)},
                   {"failures", std::to_string(change.failures)},
                   {"slow", std::to_string(change.slow)},
                   {"last_error", last.ok() ? "" : base::describe(last)},
-                  {"for_ms", std::to_string(change.ms)}});
+                  {"probe_in_ms", std::to_string(change.ms)}});
 }
 
 }  // namespace

@@ -12,30 +12,31 @@
 
 namespace bookstore::rpc {
 
-// How this process stands to one of a service's processes for one kind of work, for people: whether
-// it is asked, and why not.
+// State of this process's circuit breaker for one peer instance and traffic class, as shown by GET
+// /admin/v1/breakers.
 struct BreakerReport {
   struct Change {
     base::WallMs at_ms = 0;
     resilience::CircuitBreaker::Change change;
-    std::string last_error;  // of the call that tripped it
+    std::string last_error;  // Error of the call that tripped the breaker.
   };
 
-  std::string peer;  // the service, as the failure policy names it
-  std::string name;  // the process: Client::Peer::name
+  std::string peer;  // The service, as named in the failure policy.
+  std::string name;  // The instance (Client::Peer::name).
   std::string address;
   resilience::Work work = resilience::Work::kCheckout;
   resilience::CircuitBreaker::View now;
-  bool by_operator = false;     // the state is his word, and neither the calls' nor the file's
-  base::WallMs since_ms = 0;    // of the state; 0: it never tripped
-  std::vector<Change> changes;  // oldest first
-  uint32_t under_way = 0;       // calls of any kind to that process: no breaker takes one back
+  bool by_operator = false;  // An override set the state, not call outcomes or the policy file.
+  base::WallMs since_ms = 0;  // When the state began; 0 if the breaker never tripped.
+  std::vector<Change> changes;  // Oldest first.
+  // Calls of all classes in flight to the instance. Opening a breaker does not cancel them.
+  uint32_t under_way = 0;
 };
 
-// The last times that a breaker tripped and closed: in the log, and here for who looks. Any thread.
+// Logs when a breaker opens or closes, and keeps the latest changes for reports. Thread-safe.
 class BreakerChanges {
  public:
-  // `last`: what the call ended with that made the change.
+  // `last` is the status of the call that caused the change.
   void note(const resilience::FailurePolicy::Target& target, base::WallMs now_ms,
             const resilience::CircuitBreaker::Change& change, const absl::Status& last);
   std::vector<BreakerReport::Change> latest() const;
@@ -43,7 +44,7 @@ class BreakerChanges {
  private:
   static constexpr size_t kKept = 50;
 
-  mutable std::mutex mutex_;  // guards changes_
+  mutable std::mutex mutex_;  // Guards changes_.
   std::deque<BreakerReport::Change> changes_;
 };
 

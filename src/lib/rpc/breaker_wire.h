@@ -7,9 +7,11 @@
 
 namespace bookstore::rpc {
 
-// A report on its way to the process that shows it. Of a change, what /admin/v1/breakers shows.
+// Converts a report to its proto form, for the process that serves /admin/v1/breakers. Keeps only
+// the fields of a change that this route shows.
 contracts::common::Breaker write_breaker(const BreakerReport& report);
-// Empty: of a kind of work or in a state that only a later version knows.
+// Converts it back. Returns empty for an unknown traffic class or state, as a newer version may
+// send.
 std::optional<BreakerReport> read_breaker(const contracts::common::Breaker& breaker);
 
 }  // namespace bookstore::rpc

@@ -10,31 +10,33 @@
 
 namespace bookstore::rpc {
 
-// Which order a call is for, and whose history it extends. Calls about no order say so by having
-// none; they are counted as such.
+// Identifies the order that a call belongs to and the causal history that it extends. Empty for
+// calls that concern no order; those are counted separately.
 struct OrderScope {
   std::string order_id;
   causality::Epoch epoch;
   std::shared_ptr<causality::Recorder> recorder;
 
-  // An event of this process, where a history is kept.
+  // Records a local event, if there is a recorder.
   void note(const std::string& text) const {
     if (recorder) recorder->local(text);
   }
 };
 
-// W3C trace context, passed through unchanged ("00-<32 hex>-<16 hex>-01"); may be empty.
+// Per-call options of Client.
 struct CallOptions {
   base::Deadline deadline;
   OrderScope order = {};
+  // W3C trace context, passed through unchanged ("00-<32 hex>-<16 hex>-01"); may be empty.
   std::string traceparent = {};
-  // Retried (≤ 2 times, jittered, inside the deadline) when the server was not reached or shed the
-  // call, and hedged where the policy says so. Leave false where only our own reply proves the
-  // outcome (Submit).
+  // If true, the call is retried with jitter within the deadline when the server is unavailable or
+  // sheds it, and hedged, both as far as the failure policy allows. Leave false if only the reply
+  // to the original attempt proves the outcome (Submit).
   bool idempotent = false;
-  // One of the client's addresses; empty: any of them, in turn.
+  // Pins the call to one of the client's addresses. If empty, the load balancer chooses.
   std::string instance = {};
-  // A call that is meant to wait: its length is no sign of a slow peer.
+  // The call is expected to wait: the policy's deadline does not cap it, and it never counts as
+  // slow.
   bool long_poll = false;
 };
 

@@ -16,7 +16,7 @@
 namespace bookstore::rpc {
 namespace {
 
-constexpr base::DurationMs kRefusedEveryMs = 5'000;  // a line a method
+constexpr base::DurationMs kRefusedEveryMs = 5'000;  // Log throttle, per method.
 
 }  // namespace
 
@@ -28,10 +28,10 @@ absl::Status check_caller(const grpc::AuthContext& caller, const std::string& me
     if (std::find(roles.begin(), roles.end(), role) != roles.end()) return absl::OkStatus();
     absl::StrAppend(&shown, shown.empty() ? "" : ",", std::string(name.data(), name.size()));
   }
-  telemetry::Throttle("caller_refused", method, kRefusedEveryMs)
+  telemetry::Throttle("caller_rejected", method, kRefusedEveryMs)
       .log(telemetry::Level::kWarning, {{"method", method}, {"certificate", shown}});
   return refuse(absl::StatusCode::kPermissionDenied, "wrong_role",
-                absl::StrCat("the certificate of ", shown.empty() ? "nobody" : shown,
+                absl::StrCat("the certificate of ", shown.empty() ? "an unnamed caller" : shown,
                              " does not allow ", method));
 }
 

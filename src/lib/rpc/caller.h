@@ -11,14 +11,15 @@ class AuthContext;
 class ChannelArguments;
 }  // namespace grpc
 
-// What certificates say of who is at the other end. Private to rpc.
+// Role checks based on mutual TLS certificates. Internal to rpc.
 namespace bookstore::rpc {
 
-// PermissionDenied `wrong_role` unless the caller's certificate names one of these roles.
+// Returns PermissionDenied `wrong_role` unless the caller's certificate names one of `roles`.
 absl::Status check_caller(const grpc::AuthContext& caller, const std::string& method,
                           std::span<const std::string_view> roles);
 
-// A channel with these connects only to who has the role, whatever the address.
+// Sets up `arguments` so that the channel accepts only a server certificate for `role`, regardless
+// of the address.
 void expect_role(std::string_view role, grpc::ChannelArguments& arguments);
 
 }  // namespace bookstore::rpc

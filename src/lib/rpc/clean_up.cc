@@ -17,12 +17,12 @@ using causality::VectorClock;
 constexpr int kOrdersMax = 32;
 
 absl::Status too_long() {
-  return refuse(absl::StatusCode::kInvalidArgument, "list_too_long", "a list has 1 to 32 orders");
+  return refuse(absl::StatusCode::kInvalidArgument, "list_too_long", "the request must list 1 to 32 orders");
 }
 
 absl::Status bad_order() {
   return refuse(absl::StatusCode::kInvalidArgument, "bad_order",
-                "an order has no id, no attempt, or a clock that is not readable");
+                "each order needs an id, an attempt and a valid vector clock");
 }
 
 wire::SealOutcome outcome_of(const absl::StatusOr<Ledger::Sealed>& sealed) {
@@ -87,12 +87,12 @@ absl::StatusOr<wire::ClearReply> clear(Ledger& ledger, const wire::ClearRequest&
 }
 
 void export_metrics(const Ledger& ledger, telemetry::Registry& metrics) {
-  metrics.export_level("bookstore_ledger_orders", "Orders with a state here: active or sealed.", {},
+  metrics.export_level("bookstore_order_registry_orders", "Active or sealed orders in the registry.", {},
                        [&ledger] { return static_cast<double>(ledger.size()); });
-  metrics.export_level("bookstore_ledger_tombstones", "Orders cleared here and not yet forgotten.",
+  metrics.export_level("bookstore_order_registry_tombstones", "Tombstones of cleared orders.",
                        {}, [&ledger] { return static_cast<double>(ledger.tombstones()); });
   const auto count = [&](const char* what, uint64_t Ledger::Counters::*counter) {
-    metrics.export_total("bookstore_ledger_events_total", "What happened to orders' states here.",
+    metrics.export_total("bookstore_order_registry_events_total", "Order registry events, by type.",
                          {{"event", what}},
                          [&ledger, counter] { return ledger.counters().*counter; });
   };
@@ -101,10 +101,10 @@ void export_metrics(const Ledger& ledger, telemetry::Registry& metrics) {
   count("unknown", &Ledger::Counters::unknown);
   count("busy", &Ledger::Counters::busy);
   count("conflict", &Ledger::Counters::conflicts);
-  count("refused_late", &Ledger::Counters::refused_late);
-  count("refused_stale", &Ledger::Counters::refused_stale);
-  count("refused_full", &Ledger::Counters::full);
-  count("idle_buried", &Ledger::Counters::idle);
+  count("rejected_late", &Ledger::Counters::refused_late);
+  count("rejected_stale", &Ledger::Counters::refused_stale);
+  count("rejected_full", &Ledger::Counters::full);
+  count("idle_expired", &Ledger::Counters::idle);
 }
 
 }  // namespace
@@ -112,7 +112,7 @@ void export_metrics(const Ledger& ledger, telemetry::Registry& metrics) {
 void add_clean_up(Server& server, causality::Ledger& ledger, telemetry::Registry& metrics,
                   Forget forget) {
   if (forget) ledger.on_dropped(std::move(forget));
-  // Nothing here waits, so the calls run where they arrive.
+  // These handlers never block, so they run directly on gRPC's threads.
   server.handle_async(wire::kSeal, [&ledger](auto, const wire::SealRequest& request, auto respond) {
     respond(seal(ledger, request));
   });

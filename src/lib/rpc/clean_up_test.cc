@@ -1,4 +1,4 @@
-// A checker with its ledger behind a real socket, and a caller that cleans up after its orders.
+// Tests the CleanUp service of a checker over a real socket.
 #include "rpc/clean_up.h"
 
 #include <gtest/gtest.h>
@@ -81,14 +81,14 @@ class CleanUpTest : public ::testing::Test {
   std::optional<Client> client_;
 };
 
-TEST_F(CleanUpTest, AnOrderIsSealedWithItsEventsThenClearedThenRefused) {
+TEST_F(CleanUpTest, SealReturnsEventsAndClearLeavesTombstone) {
   ASSERT_TRUE(init().ok());
   ASSERT_TRUE(score().ok());
   const auto sealed = seal();
   ASSERT_EQ(sealed.outcome(), clean_up::SEAL_OUTCOME_SEALED);
   const auto events = causality::decode_events(sealed.host(), sealed.events());
   ASSERT_TRUE(events.has_value());
-  EXPECT_EQ(events->size(), 6u) << "Init, ScoreOrder, Seal: arrival and answer each";
+  EXPECT_EQ(events->size(), 6u) << "receive and reply for Init, ScoreOrder and Seal";
   EXPECT_EQ(score().code(), absl::StatusCode::kFailedPrecondition) << "sealed";
   VectorClock final = *VectorClock::decode(sealed.clock());
   ASSERT_EQ(clear(final).outcome(), clean_up::CLEAR_OUTCOME_CLEARED);
@@ -99,19 +99,19 @@ TEST_F(CleanUpTest, AnOrderIsSealedWithItsEventsThenClearedThenRefused) {
   EXPECT_EQ(ledger_.size(), 0u);
 }
 
-TEST_F(CleanUpTest, AnUnknownOrderIsBuried) {
+TEST_F(CleanUpTest, SealOfUnknownOrderLeavesTombstone) {
   EXPECT_EQ(seal().outcome(), clean_up::SEAL_OUTCOME_UNKNOWN);
   EXPECT_FALSE(init().ok());
 }
 
-TEST_F(CleanUpTest, AConflictTellsWhatTheFinalClockDoesNotKnow) {
+TEST_F(CleanUpTest, ClearWithIncompleteClockReturnsConflictAndLocalClock) {
   ASSERT_TRUE(init().ok());
   const auto conflict = clear({});
   ASSERT_EQ(conflict.outcome(), clean_up::CLEAR_OUTCOME_CONFLICT);
   EXPECT_EQ(VectorClock::decode(conflict.clock())->at("fraud"), 2u);
 }
 
-TEST_F(CleanUpTest, ASealIsBusyWhileACallRuns) {
+TEST_F(CleanUpTest, SealReturnsBusyWhileCallIsRunning) {
   std::latch entered(1), release(1);
   score_ = [&] {
     entered.count_down();
@@ -126,7 +126,7 @@ TEST_F(CleanUpTest, ASealIsBusyWhileACallRuns) {
   EXPECT_EQ(seal().outcome(), clean_up::SEAL_OUTCOME_SEALED);
 }
 
-TEST_F(CleanUpTest, AListThatIsEmptyOrTooLongOrUnreadableIsRefused) {
+TEST_F(CleanUpTest, RejectsEmptyOversizedOrMalformedList) {
   clean_up::SealRequest request;
   const auto code = [&] {
     return client_->call_and_wait(clean_up::kSeal, request, options()).status().code();

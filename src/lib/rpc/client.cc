@@ -76,12 +76,13 @@ class Client::Impl : public std::enable_shared_from_this<Client::Impl> {
   Instances instances_;
 
  private:
-  std::mutex mutex_;  // guards in_flight_
+  std::mutex mutex_;  // Guards in_flight_.
   std::condition_variable idle_;
   std::map<const Call*, std::weak_ptr<Call>> in_flight_;
 };
 
-// One logical call. All its attempts at one process are inside one permit of that process' breaker.
+// One logical call. All its attempts at one instance share a single permit of that instance's
+// breaker.
 class Client::Impl::Attempts final : public Call, public std::enable_shared_from_this<Attempts> {
  public:
   Attempts(std::shared_ptr<Impl> client, resilience::Work work, std::string method,
@@ -96,9 +97,10 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
     if (instance_ == nullptr) instance_ = &client_->instances_.choose(work_, nullptr);
   }
 
-  // Once. What is handed back stands for the call and its hedge, where the policy has one.
+  // Starts the call; may be called once. The returned handle also covers the hedged request, if
+  // any.
   CallHandle start(google::protobuf::MessageLite* reply, HedgedCall::Done done) {
-    // A second Init would only be refused: its epoch is taken.
+    // Init is never hedged: the server would reject the duplicate because its epoch is taken.
     const bool harmless = options_.idempotent && name_ != "Init";
     const base::DurationMs after_ms =
         harmless ? line().guard.hedge_after_ms(client_->clock_.steady_ms()) : 0;
@@ -125,7 +127,7 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
       context = context_;
       alarm = alarm_;
     }
-    // Outside the lock: a completion may run inside these and takes it.
+    // Cancel outside the lock, because these calls may run a completion that takes it.
     if (context) context->TryCancel();
     if (alarm) alarm->Cancel();
   }
@@ -133,11 +135,12 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
  private:
   Guards::Line& line() { return instance_->guards().of(work_); }
 
-  // Within the first call's time, and at another instance where any may answer.
+  // Prepares the hedged request. It shares the original deadline and prefers another instance
+  // unless the call is pinned.
   std::shared_ptr<Attempts> make_hedge() {
     CallOptions options = options_;
     options.deadline = options.deadline.at_most(client_->clock_, line().guard.deadline_ms());
-    options.idempotent = false;  // it is a repetition itself
+    options.idempotent = false;  // A hedged request is not retried.
     if (options.instance.empty())
       options.instance = client_->instances_.choose(work_, instance_).address();
     return std::make_shared<Attempts>(client_, work_, method_, name_, request_, std::move(options));
@@ -160,7 +163,9 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
     client_->enter(shared_from_this());
     absl::Status admitted = admit();
     if (admitted.ok()) return attempt();
-    // Not from here: the caller's own locks may be held.
+    // Complete asynchronously, because the caller may hold locks that `done` takes. The event texts
+    // are stored with the order's history and matched by the CLI (" spared": rejected by the
+    // breaker).
     if (options_.order.recorder) {
       options_.order.recorder->local(
           absl::StrCat(name_, absl::IsDeadlineExceeded(admitted) ? " too late" : " spared"));
@@ -168,7 +173,7 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
     after(0, [status = std::move(admitted)](Attempts& self) { self.finish(status); });
   }
 
-  // A permit to call the instance; otherwise why there is none.
+  // Acquires a breaker permit for the current instance, or returns the error for the caller.
   absl::Status admit() {
     ++instance_->tally.calls;
     known_to_be_gone_ = instance_->unreachable();
@@ -185,7 +190,7 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
     }
     if (admission.time_ms == 0) {
       return absl::DeadlineExceededError(
-          absl::StrCat("no time was left to ask ", instance_->name()));
+          absl::StrCat("too little time was left to call ", instance_->name()));
     }
     ++instance_->tally.refused;
     return spared(now_ms);
@@ -194,8 +199,8 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
     const resilience::CircuitBreaker& breaker = line().guard.breaker();
     const bool forced = breaker.state() == resilience::CircuitBreaker::State::kForcedOpen;
     return refuse(absl::StatusCode::kUnavailable, kCircuitOpen,
-                  absl::StrCat(instance_->name(), forced ? " is not asked: a person said so"
-                                                         : " failed too often and is being spared"),
+                  absl::StrCat(instance_->name(), forced ? ": circuit breaker is forced open"
+                                                         : ": circuit breaker is open after too many failures"),
                   true, breaker.retry_after_ms(now_ms));
   }
 
@@ -216,7 +221,7 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
       alarm_.reset();
       cancelled = cancelled_;
     }
-    if (cancelled) context->TryCancel();  // the context remembers it: the call ends at its start
+    if (cancelled) context->TryCancel();  // The context keeps the flag, so the call ends at once.
     response_.Clear();
     if (const absl::Status& allowed = instance_->allowed(); !allowed.ok()) {
       after(0, [context, &allowed](Attempts& self) { self.attempt_ended(*context, allowed); });
@@ -237,7 +242,7 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
   void attempt_ended(const grpc::ClientContext& context, absl::Status status) {
     record_reply(context, status);
     if (status.ok() && !from_buffer(response_, reply_)) {
-      status = absl::InternalError(absl::StrCat(method_, ": the reply is not readable"));
+      status = absl::InternalError(absl::StrCat(method_, ": cannot parse the reply"));
     }
     bool again = false;
     {
@@ -258,12 +263,13 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
   bool may_go_elsewhere() const {
     return options_.instance.empty() && client_->instances_.size() > 1;
   }
-  // Who was gone before this call and still is will not be back in 20 ms, and a shopper would wait.
+  // An instance that was unreachable before this call and still is will not recover within the
+  // backoff, so a retry would only delay the shopper.
   bool in_vain() const {
     return known_to_be_gone_ && instance_->unreachable() && !may_go_elsewhere();
   }
 
-  // Elsewhere, where the caller has named no instance and there is another.
+  // Retries, at another instance if there is one and the call is not pinned.
   void attempt_again(const absl::Status& last) {
     if (may_go_elsewhere()) {
       settle(last, /*by_us=*/false);
@@ -295,7 +301,8 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
     return kRetryBackoff.delay_ms(attempts_ - 1, {.above_percent = 200}, client_->random_);
   }
 
-  // Runs `then` on a thread of gRPC after the pause, or ends the call if it was cancelled.
+  // Runs `then` on a gRPC thread after `pause_ms`, or finishes the call if it is cancelled
+  // meanwhile.
   void after(base::DurationMs pause_ms, std::function<void(Attempts&)> then) {
     auto alarm = std::make_shared<grpc::Alarm>();
     {
@@ -318,7 +325,8 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
 
   void finish(absl::Status status) {
     bool cancelled = false;
-    std::shared_ptr<grpc::Alarm> alarm;  // its callback keeps this call: let go of each other
+    // Its callback owns this call; moving it out breaks the cycle.
+    std::shared_ptr<grpc::Alarm> alarm;
     {
       const std::lock_guard lock(mutex_);
       cancelled = cancelled_;
@@ -330,7 +338,7 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
     client->leave(this);
   }
 
-  // Nothing more is asked of the instance.
+  // Reports the final outcome at the current instance to its counters and its breaker.
   void settle(const absl::Status& status, bool by_us) {
     if (!status.ok() && !by_us) ++instance_->tally.failures;
     if (!permit_) return;
@@ -347,23 +355,23 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
 
   const std::shared_ptr<Impl> client_;
   const resilience::Work work_;
-  Instance* instance_;             // that is asked now
-  bool known_to_be_gone_ = false;  // when it was first asked
+  Instance* instance_;  // Target of the current attempt.
+  bool known_to_be_gone_ = false;  // State of the instance at admission.
   bool hurried_ = false;
   const std::string method_;
   const std::string name_;
   const grpc::ByteBuffer request_;
   google::protobuf::MessageLite* reply_ = nullptr;
-  CallOptions options_;  // the deadline is settled at the start
+  CallOptions options_;  // Admission may shorten the deadline.
   std::function<void(absl::Status)> done_;
   grpc::ByteBuffer response_;
   std::optional<resilience::CircuitBreaker::Permit> permit_;
 
-  std::mutex mutex_;  // guards what follows
+  std::mutex mutex_;  // Guards the members below.
   int attempts_ = 0;
   bool cancelled_ = false;
-  std::shared_ptr<grpc::ClientContext> context_;  // of the attempt in flight
-  std::shared_ptr<grpc::Alarm> alarm_;            // of the pause between attempts
+  std::shared_ptr<grpc::ClientContext> context_;  // Context of the attempt in flight.
+  std::shared_ptr<grpc::Alarm> alarm_;  // Backoff timer between attempts.
 };
 
 Client::Client(Config config, const base::Clock& clock, base::Random& random)

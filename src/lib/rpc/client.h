@@ -21,8 +21,8 @@ class MessageLite;
 
 namespace bookstore::rpc {
 
-// A call in flight. cancel() is best effort, idempotent, any thread; `done` still runs, once.
-// Never call it while holding a lock that `done` takes.
+// Handle of a call in flight. cancel() is best effort, idempotent and thread-safe; `done` still
+// runs exactly once. Do not call it while holding a lock that `done` takes.
 class Call {
  public:
   virtual ~Call() = default;
@@ -30,41 +30,43 @@ class Call {
 };
 using CallHandle = std::shared_ptr<Call>;
 
-// The calls of this process to one service, guarded as the failure policy says for the kind of work
-// that a method is for (traffic_class.h). Any thread.
-// Order of guards: deadline → breaker → attempt. A call for which there is no time is
-// DEADLINE_EXCEEDED and never sent. A refusal by the breaker is UNAVAILABLE with ErrorDetail
-// `circuit_open`. Our own cancellation is CANCELLED and never counts against the peer.
+// gRPC client for one service. Applies the failure policy of each method's traffic class
+// (traffic_class.h) and balances load across the service's instances. Thread-safe.
+//
+// The deadline is checked first, then the circuit breaker, and then the call is attempted:
+// - With too little time left, the call fails with DEADLINE_EXCEEDED and is not sent.
+// - If the breaker rejects it, it fails with UNAVAILABLE and ErrorDetail `circuit_open`.
+// - If the caller cancels it, it fails with CANCELLED, which never counts against the peer.
 class Client {
  public:
   struct Config {
-    std::string peer;                           // for logs, metrics and events: "fraud"
+    std::string peer;  // Name in logs, metrics and events, such as "fraud".
     std::vector<std::string> addresses;         // HOST:PORT
-    base::DurationMs reconnect_max_ms = 1'000;  // between two attempts to reach an address again
-    // That its certificate must show (contracts/callers.h); empty: the same as `peer`.
+    base::DurationMs reconnect_max_ms = 1'000;  // Maximum reconnect backoff.
+    // Role that the server's certificate must name (contracts/callers.h); defaults to `peer`.
     std::string role = {};
     std::shared_ptr<const Transport> transport = Transport::of_process();
     const resilience::PolicyInForce* policies = &resilience::PolicyInForce::of_process();
-    // Its breaker is reported from the start, those of other work once they are used or forced.
+    // The breaker of this class is always reported; the others only once used or overridden.
     resilience::Work main_work = resilience::Work::kCheckout;
   };
   struct Counters {
     uint64_t calls = 0, failures = 0, retries = 0, hedges = 0, refused_by_breaker = 0,
              without_order = 0;
   };
-  // One process behind the service: its breakers and counters are its own. Where there are several
-  // their names are "fraud-1", "fraud-2", in the order of the addresses.
+  // One instance of the service, with its own breakers and counters. Multiple instances are named
+  // "fraud-1", "fraud-2" and so on, in the order of `addresses`.
   struct Peer {
     std::string name;
     std::string address;
   };
   Client(Config config, const base::Clock& clock, base::Random& random);
-  // Cancels what is in flight and waits until every `done` has run.
+  // Cancels all calls in flight and waits until every `done` has run.
   ~Client();
   Client(const Client&) = delete;
   Client& operator=(const Client&) = delete;
 
-  // `done` runs exactly once, on a thread of the rpc layer: post on from there, never block in it.
+  // Starts an asynchronous call. `done` runs exactly once, on a gRPC thread, and must not block.
   template <class M>
   CallHandle call(const M& method, const typename M::Request& request, CallOptions options,
                   std::function<void(absl::StatusOr<typename M::Reply>)> done) {
@@ -80,7 +82,8 @@ class Client {
                  });
   }
 
-  // For threads that may block (a CLI, a coordinator's worker).
+  // Makes a blocking call. Only for threads that may block, such as a CLI or a coordinator's
+  // worker.
   template <class M>
   absl::StatusOr<typename M::Reply> call_and_wait(const M& method,
                                                   const typename M::Request& request,
@@ -94,13 +97,13 @@ class Client {
 
   const std::string& peer() const;
   const std::vector<Peer>& peers() const;
-  // The address at which a new order is begun (load_balancer.h); `but_not`: where it was begun
-  // before.
+  // Returns the address of the instance that should handle a new order (load_balancer.h). `avoid`
+  // is the address of an instance that has already failed this order.
   const std::string& choose(std::string_view but_not = {}) const;
-  // Of each process, by kind of work.
+  // Returns one report per instance and traffic class.
   std::vector<BreakerReport> breakers() const;
-  Counters counters() const;             // of all
-  Counters counters(size_t peer) const;  // of one of peers()
+  Counters counters() const;  // Sum over all instances.
+  Counters counters(size_t peer) const;  // `peer` is an index into peers().
 
  private:
   class Impl;

@@ -1,4 +1,4 @@
-// How long a client waits for somebody who is there and has much to do.
+// Tests that a client can connect to a server that is slow to complete the handshake.
 #include <arpa/inet.h>
 #include <gtest/gtest.h>
 #include <netinet/in.h>
@@ -19,7 +19,7 @@ namespace {
 
 namespace fraud = contracts::fraud;
 
-// Carries one connection after the other to `behind`, each after half a second.
+// TCP proxy to `backend_port` that serves one connection at a time, each after a delay of 500 ms.
 class BusyDoor {
  public:
   explicit BusyDoor(int behind) : behind_(behind), listener_(socket(AF_INET, SOCK_STREAM, 0)) {
@@ -33,7 +33,7 @@ class BusyDoor {
   }
   ~BusyDoor() {
     shutdown(listener_, SHUT_RDWR);
-    shutdown(caller_, SHUT_RDWR);  // gRPC keeps its first connection
+    shutdown(caller_, SHUT_RDWR);  // gRPC keeps its first connection open.
     thread_.join();
     close(listener_);
   }
@@ -63,7 +63,7 @@ class BusyDoor {
     }
   }
 
-  // False: one of them has ended.
+  // Forwards pending bytes in both directions. Returns false once either side has closed.
   static bool carry(int one, int other) {
     std::array<pollfd, 2> ends = {pollfd{one, POLLIN, 0}, pollfd{other, POLLIN, 0}};
     poll(ends.data(), ends.size(), -1);
@@ -83,8 +83,9 @@ class BusyDoor {
   std::thread thread_;
 };
 
-// Given up after 200 ms and asked again at once, it would only ever serve those who have left.
-TEST(Connect, WhoIsSlowToAnswerIsReachedAllTheSame) {
+// A client that abandoned each attempt after 200 ms would never connect: the proxy would only ever
+// serve connections that are already closed.
+TEST(Connect, SucceedsWhenHandshakeOutlastsReconnectBackoff) {
   const base::SystemClock clock;
   base::SystemRandom random;
   causality::Ledger ledger({.host = "fraud"}, clock);
@@ -105,7 +106,7 @@ TEST(Connect, WhoIsSlowToAnswerIsReachedAllTheSame) {
                  .addresses = {"127.0.0.1:" + std::to_string(door.port())},
                  .reconnect_max_ms = 200},
                 clock, random);
-  absl::Status status = absl::UnavailableError("not asked");
+  absl::Status status = absl::UnavailableError("no call made yet");
   for (const auto deadline = base::Deadline::after(clock, 10'000);
        !status.ok() && !deadline.passed(clock);) {
     status =

@@ -9,22 +9,23 @@
 
 namespace bookstore::rpc {
 
-// The machine-readable half of a refusal (proto common.v1.ErrorDetail), carried by a status
-// through gRPC and back.
+// Machine-readable part of an error (proto common.v1.ErrorDetail). It is attached to an
+// absl::Status as a payload and is preserved across gRPC.
 struct Refusal {
-  std::string code;  // stable, snake_case
+  std::string code;  // Stable, snake_case.
   bool retryable = false;
   int64_t retry_after_ms = 0;
 };
 
+// Returns an error status with an attached ErrorDetail.
 absl::Status refuse(absl::StatusCode status_code, std::string_view code, std::string_view message,
                     bool retryable = false, int64_t retry_after_ms = 0);
-// What refuse() put there, on either side of the wire.
+// Returns the detail that make_error() attached, locally or at the server; empty if there is none.
 std::optional<Refusal> refusal_of(const absl::Status& status);
 
 inline constexpr std::string_view kCircuitOpen = "circuit_open";
-// Where our own breaker kept a call from being sent: in how many ms it lets one through. Empty: the
-// call was sent.
+// If a circuit breaker rejected the call, returns the milliseconds until a retry may be admitted.
+// Returns empty for any other status.
 std::optional<int64_t> spared_for_ms(const absl::Status& status);
 
 }  // namespace bookstore::rpc

@@ -10,8 +10,8 @@ namespace bookstore::rpc {
 
 void silence_grpc_log() {
   static const bool done = [] {
-    // Debian builds absl with its search for lock cycles on: 2 % of all CPU time of a checkout,
-    // spent on gRPC's own locks.
+    // Debian builds absl with deadlock detection enabled. On gRPC's internal locks it costs 2% of a
+    // checkout's total CPU time.
     absl::SetMutexDeadlockDetectionMode(absl::OnDeadlockCycle::kIgnore);
     if (std::getenv("GRPC_VERBOSITY") == nullptr) gpr_set_log_function([](gpr_log_func_args*) {});
     return true;

@@ -2,8 +2,9 @@
 
 namespace bookstore::rpc {
 
-// gRPC prints its own view of every refused connection and port. Those are statuses here, said
-// once by whoever handles them; GRPC_VERBOSITY in the environment brings gRPC's lines back.
+// Disables gRPC's own log unless GRPC_VERBOSITY is set. gRPC logs every failed connect and bind,
+// which this project reports as statuses and logs once where they are handled. Also disables absl's
+// deadlock detection. Idempotent and thread-safe.
 void silence_grpc_log();
 
 }  // namespace bookstore::rpc

@@ -13,10 +13,10 @@ using resilience::CircuitBreaker;
 using resilience::Guard;
 using resilience::Work;
 
-constexpr base::DurationMs kFailedEveryMs = 5'000;  // a line a peer
+constexpr base::DurationMs kFailedEveryMs = 5'000;  // Log throttle, per peer.
 
-// What counts against a peer: that it could not be reached or could not cope. A refusal of our
-// request is an answer like any other.
+// Only unavailability, overload, timeouts and internal errors count against a peer. A rejection of
+// the request shows that the peer works, and counts as a success.
 CircuitBreaker::Outcome outcome_of(const Guards::Ended& ended) {
   if (ended.cancelled_by_us) return CircuitBreaker::Outcome::kIgnored;
   switch (ended.status.code()) {
@@ -72,7 +72,7 @@ void Guards::report(Line& line, Ended ended) {
                                           {"order_id", std::string(ended.order_id)},
                                           {"status", base::describe(ended.status)},
                                           {"attempts", std::to_string(ended.attempts)},
-                                          {"ms", std::to_string(took_ms)}});
+                                          {"duration_ms", std::to_string(took_ms)}});
   }
   if (ended.long_poll) ended.permit.started_at_ms = now_ms;
   const auto change = line.guard.breaker().report(ended.permit, outcome, now_ms, random_);
@@ -88,7 +88,8 @@ std::vector<BreakerReport> Guards::reports() {
   for (Line& line : lines_) {
     const Work work = line.guard.target().second;
     const bool by_operator = forced.contains(line.guard.target());
-    // Every process hears every word, but the executors make calls for execution and nobody else.
+    // Every process receives every override, but only executors make execution calls. Report an
+    // unused breaker only if its override applies to this kind of process.
     const bool concerns_us =
         by_operator && (work == Work::kExecution) == (config_.main_work == Work::kExecution);
     if (!line.used && work != config_.main_work && !concerns_us) continue;

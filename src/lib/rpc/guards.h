@@ -15,11 +15,11 @@
 
 namespace bookstore::rpc {
 
-// What stands before the calls to one process, a guard for each kind of work, and what the log and
-// people hear of them. Private to rpc. Any thread.
+// The resilience::Guard objects of one peer instance, one per traffic class, with their logging and
+// reports. Internal to rpc. Thread-safe.
 class Guards {
  public:
-  // `config` outlives it; `peer` is one of its processes.
+  // `config` must outlive this object. `peer` is one of its instances.
   Guards(const Client::Config& config, Client::Peer peer, const base::Clock& clock,
          base::Random& random);
 
@@ -28,11 +28,12 @@ class Guards {
     BreakerChanges changes = {};
     std::atomic<bool> used{false};
   };
+  // Returns the entry of a traffic class and marks it as used, so that reports() includes it.
   Line& of(resilience::Work work);
-  // Whether a call of that kind would be let through now.
+  // Returns whether the breaker of that traffic class would admit a call now.
   bool lets_pass(resilience::Work work, base::SteadyMs now_ms) const;
 
-  // How a call ended that was admitted.
+  // The result of an admitted call.
   struct Ended {
     resilience::CircuitBreaker::Permit permit;
     std::string_view method;
@@ -40,10 +41,10 @@ class Guards {
     const absl::Status& status;
     int attempts = 0;
     bool cancelled_by_us = false;
-    bool hurried = false;  // see resilience::Guard::Admission
+    bool hurried = false;  // See resilience::Guard::Admission.
     bool long_poll = false;
   };
-  // To the breaker and, where the peer has failed, to the log.
+  // Reports the result to the breaker, and logs it if it counts as a failure of the peer.
   void report(Line& line, Ended ended);
 
   std::vector<BreakerReport> reports();

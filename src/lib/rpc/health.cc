@@ -17,8 +17,8 @@ namespace {
 
 constexpr char kCheck[] = "/grpc.health.v1.Health/Check";
 
-// HealthCheckResponse{status: SERVING}: one varint field. The message is that small, and the
-// protocol is frozen; the generated code for it is not part of the library.
+// Compares the reply with the encoding of HealthCheckResponse{status: SERVING}, a single varint
+// field. The protocol is frozen, and the gRPC library does not include its generated code.
 bool says_serving(const grpc::ByteBuffer& reply) {
   grpc::Slice bytes;
   if (!reply.DumpToSingleSlice(&bytes).ok()) return false;
@@ -55,10 +55,10 @@ class HealthCheck::Impl {
     });
     const grpc::Status status = ended.get_future().get();
     if (status.error_code() == grpc::StatusCode::DEADLINE_EXCEEDED)
-      return absl::DeadlineExceededError(address_ + " does not answer");
+      return absl::DeadlineExceededError(address_ + " does not respond");
     if (!status.ok()) return absl::UnavailableError(address_ + " cannot be reached");
     if (!says_serving(reply))
-      return absl::FailedPreconditionError(address_ + " says that it does not serve");
+      return absl::FailedPreconditionError(address_ + " reports NOT_SERVING");
     return absl::OkStatus();
   }
 

@@ -9,18 +9,19 @@
 
 namespace bookstore::rpc {
 
-// Asks one server for its health by the standard protocol (grpc.health.v1), on a connection of its
-// own that no breaker guards. One thread; blocks until the deadline at most.
+// Client of the standard gRPC health protocol (grpc.health.v1) for one server. It uses its own
+// channel and bypasses the circuit breakers. Not thread-safe.
 class HealthCheck {
  public:
-  // `role` is what its certificate must show, where there are certificates.
+  // With mutual TLS, the server's certificate must name `role`.
   HealthCheck(const std::string& role, std::string address, const base::Clock& clock);
   ~HealthCheck();
   HealthCheck(const HealthCheck&) = delete;
   HealthCheck& operator=(const HealthCheck&) = delete;
 
-  // OK when it serves, else one sentence that names the address: DEADLINE_EXCEEDED when it hangs,
-  // UNAVAILABLE when nobody listens, FAILED_PRECONDITION when it says that it does not serve.
+  // Blocks until `deadline` at most. Returns OK if the server is SERVING, DEADLINE_EXCEEDED on a
+  // timeout, UNAVAILABLE on any other call failure and FAILED_PRECONDITION if it is not serving.
+  // Error messages include the address.
   absl::Status ask(base::Deadline deadline);
 
  private:

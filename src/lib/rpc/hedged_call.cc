@@ -27,7 +27,7 @@ void HedgedCall::start(const Begin& first, base::DurationMs hedge_after_ms, Begi
 void HedgedCall::cancel() {
   std::unique_lock lock(mutex_);
   over_ = true;
-  const auto alarm = std::move(alarm_);  // its end cancels it
+  const auto alarm = std::move(alarm_);  // Destroying the alarm cancels it.
   const auto calls = std::exchange(calls_, {});
   lock.unlock();
   for (const CallHandle& call : calls) {
@@ -40,7 +40,7 @@ void HedgedCall::begin(Which which, const Begin& how) {
                               [self = shared_from_this(), which](absl::Status status) {
                                 self->ended(which, std::move(status));
                               });
-  if (call == nullptr) return ended(which, absl::CancelledError("not begun"));
+  if (call == nullptr) return ended(which, absl::CancelledError("not started"));
   if (const std::lock_guard lock(mutex_); !over_) {
     calls_[which] = call;
     return;

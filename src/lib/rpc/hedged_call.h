@@ -13,20 +13,22 @@
 
 namespace bookstore::rpc {
 
-// A call that is made a second time while the first is late. The first good answer counts, and the
-// other call is cancelled (Dean and Barroso, "The Tail at Scale", CACM 56(2), 2013). Private to
-// rpc.
+// Sends a second, hedged request if the first is slow. The first successful response wins and the
+// other call is cancelled (Dean and Barroso, "The Tail at Scale", CACM 56(2), 2013). Internal to
+// rpc. Must be owned by a shared_ptr. Thread-safe.
 class HedgedCall final : public Call, public std::enable_shared_from_this<HedgedCall> {
  public:
   using Message = google::protobuf::MessageLite;
   using Done = std::function<void(absl::Status)>;
-  // Begins a call. Null, of the hedge alone: there is none, and its Done never runs.
+  // Starts a call. For the hedged request only, it may return null to send none; Done then never
+  // runs.
   using Begin = std::function<CallHandle(Message* reply, Done)>;
 
   explicit HedgedCall(Message* reply) : reply_(reply) {}
 
-  // Once. `done` runs when both have ended, so that an order's history gets no event afterwards;
-  // without a good answer it hears what the first one said.
+  // Starts the first call; may be called once. `done` runs after both calls have ended, so that no
+  // event is added to the order's history afterwards. If neither succeeds, it receives the status
+  // of the first call.
   void start(const Begin& first, base::DurationMs hedge_after_ms, Begin hedge, Done done);
   void cancel() override;
 
@@ -40,11 +42,11 @@ class HedgedCall final : public Call, public std::enable_shared_from_this<Hedged
   std::unique_ptr<Message> hedge_reply_;
   Done done_;
 
-  std::mutex mutex_;  // guards what follows; never held while a call begins or is cancelled
+  std::mutex mutex_;  // Guards the members below. Never held while starting or cancelling a call.
   std::shared_ptr<grpc::Alarm> alarm_;
   std::array<CallHandle, 2> calls_;
   int running_ = 1;
-  bool over_ = false;  // nothing more begins, and what runs is cancelled
+  bool over_ = false;  // Once set, no call starts and running calls are cancelled.
   std::optional<Which> winner_;
   absl::Status first_status_;
 };

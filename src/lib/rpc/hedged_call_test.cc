@@ -1,4 +1,4 @@
-// A real server that answers when the test says so.
+// Tests hedged requests against a real server whose responses the test controls.
 #include <gtest/gtest.h>
 
 #include <future>
@@ -23,9 +23,9 @@ class HedgedCallTest : public ::testing::Test {
     server_.handle(fraud::kInit, [](ServerCall&, const auto&) { return fraud::InitReply(); });
     server_.handle(fraud::kReport, [](ServerCall&, const auto&) { return fraud::ReportReply(); });
     server_.handle_async(fraud::kScoreOrder, [this](auto, auto, Respond respond) {
-      // Whoever is let go without an answer gets one: the server ends only after all have.
+      // Responds on destruction if the test has not, because shutdown waits for all responses.
       arrived_.put(std::shared_ptr<Respond>(new Respond(std::move(respond)), [](Respond* left) {
-        if (*left) (*left)(absl::CancelledError("nobody waits"));
+        if (*left) (*left)(absl::CancelledError("abandoned by the test"));
         delete left;
       }));
     });
@@ -64,7 +64,7 @@ class HedgedCallTest : public ::testing::Test {
   CallHandle call_;
 };
 
-TEST_F(HedgedCallTest, WhicheverAnswersCountsAndTheOtherIsNoFailure) {
+TEST_F(HedgedCallTest, FirstResponseWinsAndLoserIsNotCountedAsFailure) {
   for (const size_t answering : {0, 1}) {
     auto heard = ask();
     const std::array calls = {arrived_.take(), arrived_.take()};
@@ -75,7 +75,7 @@ TEST_F(HedgedCallTest, WhicheverAnswersCountsAndTheOtherIsNoFailure) {
   EXPECT_EQ(client_->counters().failures, 0u);
 }
 
-TEST_F(HedgedCallTest, WhenOneFailsTheOtherIsWaitedFor) {
+TEST_F(HedgedCallTest, WaitsForOtherCallWhenOneFails) {
   auto heard = ask();
   const std::array calls = {arrived_.take(), arrived_.take()};
   answer(calls[0], absl::InternalError("broken"));
@@ -83,21 +83,21 @@ TEST_F(HedgedCallTest, WhenOneFailsTheOtherIsWaitedFor) {
   EXPECT_TRUE(heard.get().ok());
 }
 
-TEST_F(HedgedCallTest, ACancelEndsBoth) {
+TEST_F(HedgedCallTest, CancelEndsBothCalls) {
   auto heard = ask();
   const std::array calls = {arrived_.take(), arrived_.take()};
   call_->cancel();
   EXPECT_TRUE(absl::IsCancelled(heard.get().status()));
 }
 
-TEST_F(HedgedCallTest, TheEndOfTheClientEndsBoth) {
+TEST_F(HedgedCallTest, ClientDestructionEndsBothCalls) {
   auto heard = ask();
   const std::array calls = {arrived_.take(), arrived_.take()};
   client_.reset();
   EXPECT_EQ(heard.wait_for(std::chrono::seconds(0)), std::future_status::ready);
 }
 
-TEST_F(HedgedCallTest, ThereAreNoMoreThanTheBudgetPaysFor) {
+TEST_F(HedgedCallTest, RetryBudgetLimitsHedgedRequests) {
   for (int i = 0; i < resilience::RetryBudget::kReserve; ++i) {
     auto heard = ask();
     const std::array calls = {arrived_.take(), arrived_.take()};
@@ -108,7 +108,7 @@ TEST_F(HedgedCallTest, ThereAreNoMoreThanTheBudgetPaysFor) {
   EXPECT_EQ(client_->counters().hedges, uint64_t{resilience::RetryBudget::kReserve});
 }
 
-TEST_F(HedgedCallTest, WhatMayNotBeRepeatedIsNotHedged) {
+TEST_F(HedgedCallTest, NonIdempotentCallIsNotHedged) {
   EXPECT_TRUE(absl::IsDeadlineExceeded(ask(300, /*idempotent=*/false).get().status()));
   EXPECT_EQ(client_->counters().hedges, 0u);
 }

@@ -18,9 +18,9 @@ namespace bookstore::rpc {
 namespace {
 
 constexpr int kNameAgainMs = 1'000;
-// One attempt to connect: three round trips, and a busy machine. Who is given up sooner than he can
-// answer has the more to do the more often he is asked, and is never reached again. A process that
-// is gone refuses at once.
+// Timeout of one connection attempt: three round trips on a busy host. With a shorter timeout,
+// abandoned handshakes add load to a slow server, which then never becomes reachable. A process
+// that is down refuses the connection at once.
 constexpr int kHandshakeMs = 2'000;
 
 std::shared_ptr<grpc::Channel> make_channel(const Client::Config& config,
@@ -28,13 +28,14 @@ std::shared_ptr<grpc::Channel> make_channel(const Client::Config& config,
   const auto reconnect_ms = static_cast<int>(config.reconnect_max_ms);
   silence_grpc_log();
   grpc::ChannelArguments arguments;
-  arguments.SetInt(GRPC_ARG_ENABLE_RETRIES, 0);   // ours count, tick and respect the deadline
-  arguments.SetInt(GRPC_ARG_ENABLE_CHANNELZ, 0);  // books about each call that nobody reads
+  // Client retries instead: it counts attempts, records their events and respects the deadline.
+  arguments.SetInt(GRPC_ARG_ENABLE_RETRIES, 0);
+  arguments.SetInt(GRPC_ARG_ENABLE_CHANNELZ, 0);  // Per-call statistics that are never read.
   arguments.SetInt(GRPC_ARG_INITIAL_RECONNECT_BACKOFF_MS, 50);
-  // How long one attempt may take, despite its name.
+  // Despite its name, this argument is the timeout of one connection attempt.
   arguments.SetInt(GRPC_ARG_MIN_RECONNECT_BACKOFF_MS, kHandshakeMs);
   arguments.SetInt(GRPC_ARG_MAX_RECONNECT_BACKOFF_MS, reconnect_ms);
-  // Whoever has moved is found where its name leads now; by itself gRPC waits half a minute.
+  // Re-resolve names quickly to find a server with a new address. gRPC's default is 30 s.
   arguments.SetInt(GRPC_ARG_DNS_MIN_TIME_BETWEEN_RESOLUTIONS_MS, kNameAgainMs);
   if (config.transport->encrypted())
     expect_role(config.role.empty() ? config.peer : config.role, arguments);
@@ -51,10 +52,10 @@ std::vector<Client::Peer> peers_of(const Client::Config& config) {
   return peers;
 }
 
-// gRPC 1.51 ends its callback threads with the last channel that made a call. When one of those
-// threads itself lets go of it, it joins itself and aborts the process (grpc_cq_internal_unref).
-// So the first channel that makes a call is kept until the process ends. Volatile, so that the
-// pointer stays where the leak sanitizer finds it.
+// gRPC 1.51 stops its callback threads when the last channel that made a call is destroyed. If that
+// happens on one of those threads, the thread joins itself and aborts the process
+// (grpc_cq_internal_unref). The first channel that makes a call is therefore leaked. The pointer is
+// volatile so that it is not optimised away and LeakSanitizer still finds it.
 void keep_callback_threads(const std::shared_ptr<grpc::Channel>& channel) {
   static std::shared_ptr<grpc::Channel>* volatile kept =
       new std::shared_ptr<grpc::Channel>(channel);
@@ -72,7 +73,7 @@ Instance::Instance(const Client::Config& client, const Client::Peer& peer, const
       channel_(make_channel(client, peer.address)),
       stub_(channel_) {
   if (allowed_.ok()) return;
-  telemetry::log(telemetry::Level::kError, "peer_not_called",
+  telemetry::log(telemetry::Level::kError, "peer_plaintext_forbidden",
                  {{"peer", peer_.name}, {"reason", base::str(allowed_.message())}});
 }
 
@@ -82,7 +83,7 @@ grpc::GenericStub& Instance::stub() {
 }
 
 void Instance::note(const absl::Status& status) {
-  if (absl::IsCancelled(status)) return;  // by us, before anybody could answer
+  if (absl::IsCancelled(status)) return;  // A local cancellation is no evidence of reachability.
   const bool there =
       status.ok() || channel_->GetState(/*try_to_connect=*/false) == GRPC_CHANNEL_READY;
   base::SteadyMs lost_at_ms = lost_at_ms_;
@@ -90,7 +91,7 @@ void Instance::note(const absl::Status& status) {
   const base::SteadyMs now_ms = clock_.steady_ms();
   if (!lost_at_ms_.compare_exchange_strong(lost_at_ms, there ? 0 : now_ms)) return;
   if (there) {
-    telemetry::log(telemetry::Level::kInfo, "peer_back",
+    telemetry::log(telemetry::Level::kInfo, "peer_recovered",
                    {{"peer", peer_.name},
                     {"address", peer_.address},
                     {"down_ms", std::to_string(now_ms - lost_at_ms)}});

@@ -21,11 +21,11 @@ class Channel;
 
 namespace bookstore::rpc {
 
-// One process that serves a peer's methods: our connection to it, what guards the calls, and since
-// when nobody has answered there. Private to rpc. Any thread.
+// A client's view of one server process: its channel, guards, counters and reachability. Internal
+// to rpc. Thread-safe.
 class Instance {
  public:
-  // `peer` is one of those of `client`, which outlives this.
+  // `client` must outlive this object. `peer` is one of its instances.
   Instance(const Client::Config& client, const Client::Peer& peer, const base::Clock& clock,
            base::Random& random);
 
@@ -39,13 +39,13 @@ class Instance {
   const std::string& name() const { return peer_.name; }
   const std::string& address() const { return peer_.address; }
   Guards& guards() { return guards_; }
-  // Whether anything may be sent there (Transport::allows).
+  // Returns an error if the transport forbids calls to this address (Transport::allows).
   const absl::Status& allowed() const { return allowed_; }
   grpc::GenericStub& stub();
-  // How a call ended. Tells the log when calls no longer arrive there, and when they do again;
-  // whoever refuses a call is there.
+  // Updates reachability from the status of an attempt, and logs each transition. An error returned
+  // over a working connection counts as reachable.
   void note(const absl::Status& status);
-  // The last call found nobody at its address.
+  // Returns true if the last attempt failed and the channel was not connected.
   bool unreachable() const { return lost_at_ms_ != 0; }
 
  private:
@@ -55,18 +55,18 @@ class Instance {
   Guards guards_;
   const std::shared_ptr<grpc::Channel> channel_;
   grpc::GenericStub stub_;
-  std::atomic<base::SteadyMs> lost_at_ms_{0};  // 0: it is there, as far as we know
+  std::atomic<base::SteadyMs> lost_at_ms_{0};  // 0 while the instance is considered reachable.
 };
 
-// All that serve one client. Any thread.
+// All instances of one client's service. Thread-safe.
 class Instances {
  public:
-  // `client` outlives this.
+  // `client` must outlive this object.
   Instances(const Client::Config& client, const base::Clock& clock, base::Random& random);
 
-  // The one at `address`; null: there is none.
+  // Returns the instance at `address`, or null if there is none.
   Instance* find(std::string_view address);
-  // Whom to ask for that kind of work (load_balancer.h). `but_not` may be null.
+  // Picks the instance for a call of that traffic class (load_balancer.h). `avoid` may be null.
   Instance& choose(resilience::Work work, const Instance* but_not);
 
   size_t size() const { return all_.size(); }
@@ -77,7 +77,7 @@ class Instances {
   const std::vector<Client::Peer> peers_;
   const base::Clock& clock_;
   base::Random& random_;
-  std::deque<Instance> all_;  // one for each of peers_
+  std::deque<Instance> all_;  // Parallel to peers_.
 };
 
 }  // namespace bookstore::rpc

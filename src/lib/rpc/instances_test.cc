@@ -1,4 +1,4 @@
-// Several real servers behind one client: who is asked, and who is spared.
+// Tests load balancing and per-instance breakers with two real servers behind one client.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -67,9 +67,9 @@ class InstancesTest : public ::testing::Test {
   std::unique_ptr<Client> client_;
 };
 
-TEST_F(InstancesTest, ACallForAnybodyIsAnsweredByTheOtherWhenOneFailsIt) {
+TEST_F(InstancesTest, UnpinnedCallFailsOverToOtherInstance) {
   down_ = 0;
-  constexpr int kCalls = 10;  // a retry for each is in the budget's reserve
+  constexpr int kCalls = 10;  // The retry budget's reserve covers one retry for each.
   for (int i = 0; i < kCalls; ++i) EXPECT_TRUE(ask().ok());
   EXPECT_GT(asked_[0], 0);
   EXPECT_EQ(asked_[1], kCalls);
@@ -77,19 +77,19 @@ TEST_F(InstancesTest, ACallForAnybodyIsAnsweredByTheOtherWhenOneFailsIt) {
   EXPECT_EQ(client_->counters(1).failures, 0u);
 }
 
-TEST_F(InstancesTest, EachHasItsOwnBreakerAndWhoeverIsSparedIsNotChosen) {
+TEST_F(InstancesTest, InstanceWithOpenBreakerIsNotChosen) {
   down_ = 1;
   const std::string bad = client_->peers()[1].address, good = client_->peers()[0].address;
   while (breaker_of("fraud-2") == State::kClosed) EXPECT_FALSE(ask(bad).ok());
   EXPECT_EQ(breaker_of("fraud-1"), State::kClosed);
   const int asked = asked_[1];
   EXPECT_EQ(client_->choose(), good);
-  EXPECT_EQ(client_->choose(good), good) << "who failed is better than who is spared";
+  EXPECT_EQ(client_->choose(good), good) << "the avoided instance beats an open breaker";
   EXPECT_TRUE(ask().ok());
   EXPECT_EQ(asked_[1], asked);
 }
 
-TEST_F(InstancesTest, WhoeverFailedAnOrderIsNotWhereItBeginsAnew) {
+TEST_F(InstancesTest, ChooseSkipsAvoidedAddress) {
   std::set<std::string> chosen;
   for (int i = 0; i < 100; ++i) chosen.insert(client_->choose());
   EXPECT_EQ(chosen.size(), 2u);
@@ -97,14 +97,14 @@ TEST_F(InstancesTest, WhoeverFailedAnOrderIsNotWhereItBeginsAnew) {
     EXPECT_NE(client_->choose(peer.address), peer.address);
 }
 
-TEST_F(InstancesTest, NobodyWaitsToAskAgainWhoWasGoneBefore) {
+TEST_F(InstancesTest, PinnedCallToUnreachableInstanceIsNotRetried) {
   servers_[0].reset();
   const std::string gone = client_->peers()[0].address;
   EXPECT_FALSE(ask(gone).ok());
-  EXPECT_EQ(client_->counters().retries, 2u) << "it might have been a moment's trouble";
+  EXPECT_EQ(client_->counters().retries, 2u) << "the first failure may be transient";
   EXPECT_FALSE(ask(gone).ok());
   EXPECT_EQ(client_->counters().retries, 2u);
-  for (int i = 0; i < 8; ++i) EXPECT_TRUE(ask().ok()) << "the other is still asked in its place";
+  for (int i = 0; i < 8; ++i) EXPECT_TRUE(ask().ok()) << "unpinned calls must fail over";
 }
 
 }  // namespace

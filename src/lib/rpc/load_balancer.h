@@ -8,16 +8,18 @@
 
 namespace bookstore::rpc {
 
-// One of several processes that could be asked.
+// An instance that the load balancer can choose.
 struct Candidate {
-  bool lets_pass = true;  // its breaker does
-  int under_way = 0;      // calls of ours there
+  bool lets_pass = true;  // Whether its circuit breaker would admit a call.
+  int under_way = 0;  // This client's calls in flight to it.
 };
 
-// Whom to ask: of two that may be asked, taken at random, the one with fewer calls under way
-// (Mitzenmacher 2001). Whoever stands still soon has some, and is left alone before any breaker
-// knows. `but_not`, who has failed this caller, is asked again only if nobody else may be; when
-// nobody may be asked at all it is anybody. Pure.
+// Returns the index of the candidate to call. Samples two eligible candidates and takes the one
+// with fewer calls in flight (power of two choices, Mitzenmacher 2001). A stalled instance
+// accumulates calls, so it is avoided before its breaker opens.
+//
+// `avoid` is a candidate that has already failed this caller; it is chosen only if no other is
+// eligible. If none is eligible, the choice is random. `candidates` must not be empty.
 size_t choose(std::span<const Candidate> candidates, std::optional<size_t> but_not,
               base::Random& random);
 

@@ -6,21 +6,21 @@
 #include "bookstore/common/v1/common.pb.h"
 #include "rpc/server.h"
 
-// For the checkers, which keep an order's data between its calls.
+// Helpers for the checkers, which keep an order's data between calls.
 namespace bookstore::rpc {
 
-// One text per (order, attempt, restart).
+// Returns a map key that is unique per (order, attempt, restart).
 std::string key_text(const common::v1::OrderKey& order);
 std::string key_text(const std::string& order_id, causality::Epoch epoch);
 
-// The order of a checker's call is named twice: in the message, and in the metadata that carries
-// its clock. InvalidArgument `order_mismatch` when they differ or the message names none.
+// A call to a checker names its order twice: in the message, and in the metadata that carries the
+// vector clock. Returns InvalidArgument `order_mismatch` if they differ or the message names none.
 absl::Status check_same_order(const ServerCall& call, const common::v1::OrderKey& order);
 
-// FailedPrecondition `unknown_order`: there is no data of this order and epoch here.
+// Returns FailedPrecondition `unknown_order`: this checker has no data for the order and epoch.
 absl::Status unknown_order();
 
-// ResourceExhausted `too_many_orders`: Init met the capacity.
+// Returns ResourceExhausted `too_many_orders`, for an Init that exceeds the checker's capacity.
 absl::Status too_many_orders();
 
 }  // namespace bookstore::rpc

@@ -6,7 +6,7 @@
 namespace bookstore::rpc {
 
 std::string encode_order(const OrderMetadata& order) {
-  // Every call has one, so it is put together in one piece.
+  // This runs for every call, so the result is built with a single concatenation.
   base::ByteWriter length, epoch;
   length.varint(order.order_id.size());
   epoch.varint(order.epoch.attempt);

@@ -9,18 +9,19 @@
 
 namespace bookstore::rpc {
 
-// What a call about an order says in its metadata: which order, which of its attempts, and what its
-// sender knows.
+// The gRPC request metadata of a call that concerns an order: the order, its epoch and the sender's
+// vector clock.
 struct OrderMetadata {
   std::string order_id;
   causality::Epoch epoch;
   causality::VectorClock clock;
 };
 std::string encode_order(const OrderMetadata& order);
-// Empty on anything encode_order() cannot have made.
+// Returns empty if `bytes` is malformed or has no order id.
 std::optional<OrderMetadata> decode_order(std::string_view bytes);
 
-// What the reply carries: what its caller cannot know already, having sent `incoming`.
+// Encodes the reply's clock as a delta: only the entries of `clock` that are ahead of `incoming`,
+// the clock that the caller sent.
 std::string encode_reply_clock(const causality::VectorClock& clock,
                                const causality::VectorClock& incoming);
 

@@ -1,5 +1,5 @@
-// Real servers and clients over real sockets on this machine: what a call promises when all is
-// well, when the peer is slow, full, gone or new, and what the clocks say afterwards.
+// Tests Client and Server over loopback sockets with healthy, slow, overloaded, stopped and
+// restarted peers, including the vector clocks that they exchange.
 #include <gmock/gmock.h>
 #include <grpcpp/create_channel.h>
 #include <grpcpp/generic/generic_stub.h>
@@ -70,7 +70,7 @@ class RpcTest : public ::testing::Test {
     return reply;
   }
 
-  // Declared in a test after what its handlers capture: they have all returned when it is gone.
+  // Destroys the server, which waits for its handlers. Declare it after the variables they capture.
   struct HandlersEnd {
     std::unique_ptr<Server>& server;
     ~HandlersEnd() { server.reset(); }
@@ -86,7 +86,7 @@ class RpcTest : public ::testing::Test {
   int port_ = 0;
 };
 
-TEST_F(RpcTest, ACallIsAnsweredAndItsClocksAreExchanged) {
+TEST_F(RpcTest, CallReturnsReplyAndExchangesClocks) {
   serve([](ServerCall& call) {
     call.order().recorder->local("score 0.25");
     return scored(0.25);
@@ -96,14 +96,14 @@ TEST_F(RpcTest, ACallIsAnsweredAndItsClocksAreExchanged) {
   const auto reply = client_->call_and_wait(fraud::kScoreOrder, {}, about("ord_1"));
   ASSERT_TRUE(reply.ok()) << reply.status();
   EXPECT_EQ(reply->score(), 0.25);
-  // Two sends and two receives here; there: recv, send reply, recv, the score, send reply.
+  // The client has two sends and two receives. The server has two of each plus the score event.
   EXPECT_EQ(recorder_->clock().to_json(), R"({"fraud":5, "orchestrator-1":4})");
   EXPECT_EQ(recorder_->events().back().text, "recv ScoreOrder reply");
 }
 
-TEST_F(RpcTest, ACheckOfAnOrderThatWasNeverInitialisedIsRefusedByTheWrapper) {
+TEST_F(RpcTest, ServerRejectsCallForUninitialisedOrder) {
   serve([](ServerCall&) {
-    ADD_FAILURE() << "the handler must not see it";
+    ADD_FAILURE() << "the handler must not run";
     return scored(0);
   });
   const auto reply = client_->call_and_wait(fraud::kScoreOrder, {}, about("ord_1"));
@@ -111,7 +111,7 @@ TEST_F(RpcTest, ACheckOfAnOrderThatWasNeverInitialisedIsRefusedByTheWrapper) {
   EXPECT_EQ(recorder_->events().back().text, "ScoreOrder failed FAILED_PRECONDITION");
 }
 
-TEST_F(RpcTest, ARefusalKeepsItsCodeThroughTheWire) {
+TEST_F(RpcTest, ErrorDetailReachesClient) {
   serve([](ServerCall&) -> absl::StatusOr<fraud::ScoreOrderReply> {
     return refuse(absl::StatusCode::kUnavailable, "warming_up", "not yet", true, 250);
   });
@@ -122,7 +122,7 @@ TEST_F(RpcTest, ARefusalKeepsItsCodeThroughTheWire) {
   EXPECT_EQ(refusal->retry_after_ms, 250);
 }
 
-TEST_F(RpcTest, CancellingReachesTheHandlerAndEndsTheCall) {
+TEST_F(RpcTest, CancellationReachesHandlerAndEndsCall) {
   std::latch entered(1), left(1);
   const HandlersEnd handlers_end{server_};
   serve([&](ServerCall& call) {
@@ -141,15 +141,15 @@ TEST_F(RpcTest, CancellingReachesTheHandlerAndEndsTheCall) {
   EXPECT_EQ(ended.get_future().get().code(), absl::StatusCode::kCancelled);
   left.wait();
   EXPECT_EQ(client_->breakers().front().now.state, resilience::CircuitBreaker::State::kClosed);
-  EXPECT_EQ(client_->counters().failures, 0u) << "our own cancellation is no failure of the peer";
-  server_->shutdown(base::Deadline::after(clock_, 5'000));  // it has answered, to nobody
+  EXPECT_EQ(client_->counters().failures, 0u) << "a local cancellation is not a peer failure";
+  server_->shutdown(base::Deadline::after(clock_, 5'000));  // Waits until the call is counted.
   telemetry::Registry metrics;
   server_->export_metrics(metrics);
   EXPECT_THAT(metrics.render(),
               ::testing::HasSubstr("served_cancelled_total{method=\"ScoreOrder\"} 1"));
 }
 
-TEST_F(RpcTest, TheDeadlineEndsACallWhoseHandlerIsSilent) {
+TEST_F(RpcTest, DeadlineEndsCallWithBlockedHandler) {
   std::latch release(1);
   const HandlersEnd handlers_end{server_};
   serve([&](ServerCall&) {
@@ -161,7 +161,7 @@ TEST_F(RpcTest, TheDeadlineEndsACallWhoseHandlerIsSilent) {
   release.count_down();
 }
 
-TEST_F(RpcTest, WhoHadHardlyAnyTimeLeftBlamesNobodyForIt) {
+TEST_F(RpcTest, TimeoutWithNearlyExpiredDeadlineIsNotPeerFailure) {
   std::latch release(1);
   const HandlersEnd handlers_end{server_};
   serve([&](ServerCall&) {
@@ -177,7 +177,7 @@ TEST_F(RpcTest, WhoHadHardlyAnyTimeLeftBlamesNobodyForIt) {
   release.count_down();
 }
 
-TEST_F(RpcTest, ACallThatIsCancelledOrComesTooLateIsToldOnBothSides) {
+TEST_F(RpcTest, CancelledAndTimedOutCallsAreRecordedOnBothSides) {
   std::latch entered(1);
   std::atomic<bool> first_entered{false};
   const HandlersEnd handlers_end{server_};
@@ -199,12 +199,12 @@ TEST_F(RpcTest, ACallThatIsCancelledOrComesTooLateIsToldOnBothSides) {
   hurried.deadline = base::Deadline::after(clock_, 50);
   EXPECT_FALSE(client_->call_and_wait(fraud::kScoreOrder, {}, hurried).ok());
   EXPECT_EQ(recorder_->events().back().text, "ScoreOrder failed DEADLINE_EXCEEDED");
-  // The peer's history has its answer, which nobody heard. (The second call may never have
-  // arrived.)
+  // The server's history contains the reply that the client never received. The second call may not
+  // have arrived at all.
   causality::Ledger::Sealed sealed;
   const auto deadline = base::Deadline::after(clock_, 5'000);
   while (sealed.events.empty() && !deadline.passed(clock_)) {
-    sealed = *ledger_.seal("ord_1", 1, recorder_->clock());  // busy until the handlers are through
+    sealed = *ledger_.seal("ord_1", 1, recorder_->clock());  // Busy until the handlers return.
   }
   const auto events = causality::decode_events(sealed.host, sealed.events);
   ASSERT_TRUE(events.has_value());
@@ -213,7 +213,7 @@ TEST_F(RpcTest, ACallThatIsCancelledOrComesTooLateIsToldOnBothSides) {
             1);
 }
 
-TEST_F(RpcTest, AnIdempotentCallIsTriedAgainAndEachAttemptIsASend) {
+TEST_F(RpcTest, IdempotentCallIsRetriedWithSendEventPerAttempt) {
   std::atomic<int> attempts{0};
   const HandlersEnd handlers_end{server_};
   serve([&](ServerCall&) -> absl::StatusOr<fraud::ScoreOrderReply> {
@@ -231,7 +231,7 @@ TEST_F(RpcTest, AnIdempotentCallIsTriedAgainAndEachAttemptIsASend) {
   EXPECT_EQ(client_->counters().retries, 2u);
 }
 
-TEST_F(RpcTest, ACallThatIsNotIdempotentIsNeverTriedAgain) {
+TEST_F(RpcTest, NonIdempotentCallIsNotRetried) {
   std::atomic<int> attempts{0};
   const HandlersEnd handlers_end{server_};
   serve([&](ServerCall&) -> absl::StatusOr<fraud::ScoreOrderReply> {
@@ -242,7 +242,7 @@ TEST_F(RpcTest, ACallThatIsNotIdempotentIsNeverTriedAgain) {
   EXPECT_EQ(attempts, 1);
 }
 
-TEST_F(RpcTest, AFullServerSaysSoAtOnce) {
+TEST_F(RpcTest, FullServerShedsCallImmediately) {
   const telemetry::CapturedLog log;
   std::latch entered(1), release(1);
   std::atomic<bool> first_entered{false};
@@ -258,8 +258,8 @@ TEST_F(RpcTest, AFullServerSaysSoAtOnce) {
   auto first =
       client_->call(fraud::kScoreOrder, {}, within(10'000), [&](auto) { ended.count_down(); });
   entered.wait();
-  // One runs, one fits the queue, and it may be this or the next: a call that times out there
-  // keeps its place, so the third is refused at the latest.
+  // One call runs and one fits in the queue, either this one or the next. A call that times out in
+  // the queue keeps its slot, so the third call at the latest is rejected.
   auto second =
       client_->call(fraud::kScoreOrder, {}, within(10'000), [&](auto) { ended.count_down(); });
   absl::Status refused;
@@ -274,9 +274,9 @@ TEST_F(RpcTest, AFullServerSaysSoAtOnce) {
   ended.wait();
 }
 
-TEST_F(RpcTest, ADeadPeerOpensTheCircuitAndIsThenSpared) {
+TEST_F(RpcTest, UnreachablePeerOpensBreaker) {
   const telemetry::CapturedLog log;
-  connect("127.0.0.1:1");  // nothing listens there
+  connect("127.0.0.1:1");  // Nothing listens on this port.
   int refused = 0;
   for (int i = 0; i < 60 && refused == 0; ++i) {
     const auto reply = client_->call_and_wait(fraud::kScoreOrder, {}, within(500));
@@ -291,18 +291,18 @@ TEST_F(RpcTest, ADeadPeerOpensTheCircuitAndIsThenSpared) {
   EXPECT_EQ(report.changes[0].change.failures, 20u);
   EXPECT_NE(report.changes[0].last_error, "");
   EXPECT_GE(clock_.wall_ms(), report.since_ms);
-  // Twenty calls failed; whoever reads the log is told once what is wrong.
+  // Twenty calls failed, but each event is logged only once.
   EXPECT_THAT(log.of("peer_unreachable"),
               ElementsAre(HasSubstr("peer=fraud address=127.0.0.1:1 error=\"UNAVAILABLE: ")));
   EXPECT_THAT(
       log.of("breaker_opened"),
-      ElementsAre(MatchesRegex("breaker_opened peer=fraud work=checkout calls=20 failures=20 "
-                               "slow=[0-9]+ last_error=\"UNAVAILABLE: .*\" for_ms=[0-9]+")));
+      ElementsAre(MatchesRegex("breaker_opened peer=fraud traffic_class=checkout calls=20 failures=20 "
+                               "slow=[0-9]+ last_error=\"UNAVAILABLE: .*\" probe_in_ms=[0-9]+")));
   ASSERT_GE(log.of("call_failed").size(), 1u);
   EXPECT_THAT(log.of("call_failed")[0], HasSubstr("peer=fraud method=ScoreOrder status="));
 }
 
-TEST_F(RpcTest, ACallThatNobodyWaitsForIsNotMade) {
+TEST_F(RpcTest, CallWithExpiredDeadlineIsNotSent) {
   std::atomic<int> asked{0};
   const HandlersEnd handlers_end{server_};
   serve([&](ServerCall&) {
@@ -312,10 +312,10 @@ TEST_F(RpcTest, ACallThatNobodyWaitsForIsNotMade) {
   const auto reply = client_->call_and_wait(fraud::kScoreOrder, {}, within(0));
   EXPECT_EQ(reply.status().code(), absl::StatusCode::kDeadlineExceeded);
   EXPECT_EQ(asked, 0);
-  EXPECT_EQ(client_->breakers().front().now.calls, 0u) << "which is nothing against the peer";
+  EXPECT_EQ(client_->breakers().front().now.calls, 0u) << "it must not count against the peer";
 }
 
-TEST_F(RpcTest, WhatFailsInTheBackgroundSparesNobodyWhoWaits) {
+TEST_F(RpcTest, BackgroundFailuresDoNotOpenCheckoutBreaker) {
   connect("127.0.0.1:1");
   for (int i = 0; i < 25; ++i)
     EXPECT_FALSE(client_->call_and_wait(fraud::kReport, {}, within(500)).ok());
@@ -326,7 +326,7 @@ TEST_F(RpcTest, WhatFailsInTheBackgroundSparesNobodyWhoWaits) {
   EXPECT_EQ(breakers[1].now.state, resilience::CircuitBreaker::State::kOpen);
 }
 
-TEST_F(RpcTest, APeerThatComesBackIsToldWithHowLongItWasAway) {
+TEST_F(RpcTest, PeerRecoveryIsLoggedWithDowntime) {
   const telemetry::CapturedLog log;
   serve([](ServerCall&) { return scored(0); });
   const std::string address = "127.0.0.1:" + std::to_string(port_);
@@ -337,21 +337,21 @@ TEST_F(RpcTest, APeerThatComesBackIsToldWithHowLongItWasAway) {
   Client client({.peer = "fraud", .addresses = {address}, .policies = &policies}, clock_, random_);
   const auto ask = [&] { return client.call_and_wait(fraud::kScoreOrder, {}, within(500)).ok(); };
   ASSERT_TRUE(ask());
-  EXPECT_TRUE(log.of("peer_back").empty()) << "it was never away";
+  EXPECT_TRUE(log.of("peer_recovered").empty()) << "the peer has not been down yet";
   client_.reset();
   server_.reset();
   while (log.of("breaker_opened").empty()) ASSERT_FALSE(ask());
   serve([](ServerCall&) { return scored(0); }, {.listen = address});
   const auto deadline = base::Deadline::after(clock_, 20'000);
   while (log.of("breaker_closed").empty() && !deadline.passed(clock_)) ask();
-  EXPECT_THAT(log.of("peer_back"),
-              ElementsAre(MatchesRegex("peer_back peer=fraud address=.* down_ms=[0-9]+")));
+  EXPECT_THAT(log.of("peer_recovered"),
+              ElementsAre(MatchesRegex("peer_recovered peer=fraud address=.* down_ms=[0-9]+")));
   EXPECT_THAT(log.of("breaker_closed"),
               ElementsAre(MatchesRegex(
-                  "breaker_closed peer=fraud work=checkout open_ms=.* refused=[0-9]+")));
+                  "breaker_closed peer=fraud traffic_class=checkout open_ms=.* rejected=[0-9]+")));
 }
 
-TEST_F(RpcTest, WhatStillRunsAtTheEndOfTheDrainIsTold) {
+TEST_F(RpcTest, CallsCancelledAtShutdownAreLogged) {
   const telemetry::CapturedLog log;
   std::latch entered(1);
   serve([&](ServerCall& call) {
@@ -365,18 +365,18 @@ TEST_F(RpcTest, WhatStillRunsAtTheEndOfTheDrainIsTold) {
   entered.wait();
   server_->shutdown(base::Deadline::after(clock_, 20));
   ended.wait();
-  EXPECT_THAT(log.of("calls_cut_at_drain"),
-              ElementsAre("calls_cut_at_drain method=ScoreOrder running=1"));
+  EXPECT_THAT(log.of("calls_cancelled_at_shutdown"),
+              ElementsAre("calls_cancelled_at_shutdown method=ScoreOrder running=1"));
 }
 
-TEST_F(RpcTest, APortInUseIsOneClearSentence) {
+TEST_F(RpcTest, StartReturnsAlreadyExistsForPortInUse) {
   serve([](ServerCall&) { return scored(0); });
   Server second({.listen = "127.0.0.1:" + std::to_string(port_)}, clock_);
   const auto port = second.start();
   EXPECT_EQ(port.status().code(), absl::StatusCode::kAlreadyExists) << port.status();
 }
 
-TEST_F(RpcTest, HealthIsServedAndFollowsTheServer) {
+TEST_F(RpcTest, HealthServiceReflectsServingState) {
   serve([](ServerCall&) { return scored(0); });
   grpc::GenericStub stub(grpc::CreateChannel("127.0.0.1:" + std::to_string(port_),
                                              grpc::InsecureChannelCredentials()));
@@ -402,7 +402,7 @@ TEST_F(RpcTest, HealthIsServedAndFollowsTheServer) {
   EXPECT_EQ(check(), std::string("\x08\x02", 2));  // NOT_SERVING
 }
 
-TEST_F(RpcTest, ShutdownLetsTheRunningCallFinish) {
+TEST_F(RpcTest, ShutdownLetsRunningCallFinish) {
   std::latch entered(1), release(1);
   const HandlersEnd handlers_end{server_};
   serve([&](ServerCall&) {

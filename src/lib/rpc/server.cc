@@ -35,9 +35,9 @@
 namespace bookstore::rpc {
 namespace {
 
-// A caller without a deadline is given this one: no work without an end.
+// Upper bound on a call's deadline, which also applies to calls that have none.
 constexpr base::DurationMs kDeadlineMaxMs = 60'000;
-constexpr base::DurationMs kOverloadedEveryMs = 5'000;  // a line a method
+constexpr base::DurationMs kOverloadedEveryMs = 5'000;  // Log throttle, per method.
 constexpr base::SteadyMs kNotDraining = std::numeric_limits<base::SteadyMs>::max();
 
 base::Deadline deadline_of(const grpc::CallbackServerContext& context, const base::Clock& clock) {
@@ -53,8 +53,8 @@ std::string metadata_of(const grpc::CallbackServerContext& context, const char* 
   return {found->second.data(), found->second.size()};
 }
 
-// One call: the reactor that gRPC drives, and what the handler sees. Keeps itself alive until
-// gRPC says that it is done with it (OnDone); a handler may hold it longer.
+// Implements both gRPC's reactor and the handler's ServerCall. Owns itself until gRPC calls
+// OnDone(); a handler may keep it alive for longer.
 class CallImpl final : public ServerCall, public grpc::ServerUnaryReactor {
  public:
   CallImpl(grpc::CallbackServerContext* context, grpc::ByteBuffer* response, std::string name,
@@ -72,30 +72,30 @@ class CallImpl final : public ServerCall, public grpc::ServerUnaryReactor {
     return check_caller(*context_->auth_context(), name_, callers);
   }
 
-  // Reads the order of the call; with a ledger, records the arrival. Init makes the state, and its
-  // issue time is in the request, which every Init of our contracts calls issued_at_ms.
+  // Decodes the order metadata and, if there is an order registry, records the receive event. Init
+  // creates the order's state; every Init request has an issued_at_ms field for that purpose.
   absl::Status admit(causality::Ledger* ledger, const google::protobuf::MessageLite& request) {
     const std::string bytes = metadata_of(*context_, kOrderKey);
     if (bytes.empty()) return absl::OkStatus();
     const auto metadata = decode_order(bytes);
-    if (!metadata) return absl::InvalidArgumentError("the order metadata is not readable");
+    if (!metadata) return absl::InvalidArgumentError("cannot parse the order metadata");
     incoming_ = metadata->clock;
     order_.order_id = metadata->order_id;
     order_.epoch = metadata->epoch;
     if (ledger == nullptr) return absl::OkStatus();
-    auto work = name_ == "Init" ? ledger->init(order_.order_id, order_.epoch, issued_at_ms(request))
+    auto begun = name_ == "Init" ? ledger->init(order_.order_id, order_.epoch, issued_at_ms(request))
                                 : ledger->begin(order_.order_id, order_.epoch);
-    if (!work.ok()) return work.status();
-    work_ = *std::move(work);
+    if (!begun.ok()) return begun.status();
+    work_ = *std::move(begun);
     order_.recorder = work_.recorder();
     order_.recorder->receive("recv " + name_, incoming_);
     return absl::OkStatus();
   }
 
   void respond(const absl::Status& status, const google::protobuf::MessageLite* reply) {
-    BOOKSTORE_CHECK(!responded_.exchange(true), name_, " answered twice");
+    BOOKSTORE_CHECK(!responded_.exchange(true), name_, " responded twice");
     if (order_.recorder) reply_clock_ = order_.recorder->send("send " + name_ + " reply");
-    work_.end();  // nothing of this call ticks from here on
+    work_.end();  // This call records no further events.
     if (reply_clock_)
       context_->AddTrailingMetadata(kClockKey, encode_reply_clock(*reply_clock_, incoming_));
     if (status.ok()) *response_ = to_buffer(*reply);
@@ -116,13 +116,14 @@ class CallImpl final : public ServerCall, public grpc::ServerUnaryReactor {
   }
   void OnDone() override {
     const CalledByGrpc called;
-    // Not at the answer: a quick handler has given it before gRPC tells that its caller has left.
+    // Counted here and not in respond(): a fast handler responds before gRPC reports the
+    // cancellation.
     if (cancelled_) ++cancellations_;
     self_.reset();
   }
-  // Both are so short that gRPC need not wake a thread for them. Its header calls this internal, as
-  // it does the registration by bytes below; where it is gone, leaving it out costs a fifth of the
-  // calls.
+  // Lets gRPC run OnCancel() and OnDone() inline instead of waking a thread. gRPC marks this API as
+  // internal, like the raw registration below. If a later version removes it, the override can be
+  // dropped at the cost of a fifth of the throughput.
   bool InternalInlineable() override { return true; }
 
  private:
@@ -136,7 +137,7 @@ class CallImpl final : public ServerCall, public grpc::ServerUnaryReactor {
   grpc::CallbackServerContext* const context_;
   grpc::ByteBuffer* const response_;
   const std::string name_;
-  std::atomic<uint64_t>& cancellations_;  // the server's, which outlives its calls
+  std::atomic<uint64_t>& cancellations_;  // Owned by the server, which outlives its calls.
   const base::Deadline deadline_;
   const std::string traceparent_;
   OrderScope order_;
@@ -148,15 +149,15 @@ class CallImpl final : public ServerCall, public grpc::ServerUnaryReactor {
   std::shared_ptr<CallImpl> self_;
 };
 
-// gRPC's registration of methods that arrive as bytes: what its code generator makes for a
-// "raw callback" service, with names that come from our descriptors.
+// Registers methods that exchange raw bytes. Equivalent to what gRPC's code generator emits for a
+// "raw callback" service, but with method names supplied at run time.
 class ByteService final : public grpc::Service {
  public:
   using Handler = std::function<grpc::ServerUnaryReactor*(
       grpc::CallbackServerContext*, const grpc::ByteBuffer*, grpc::ByteBuffer*)>;
 
   void add(const std::string& path, Handler handler) {
-    paths_.push_back(std::make_unique<std::string>(path));  // gRPC keeps the pointer
+    paths_.push_back(std::make_unique<std::string>(path));  // gRPC keeps the pointer.
     AddMethod(new grpc::internal::RpcServiceMethod(paths_.back()->c_str(),
                                                    grpc::internal::RpcMethod::NORMAL_RPC, nullptr));
     MarkMethodRawCallback(
@@ -217,9 +218,9 @@ class Server::Impl {
     builder.AddListeningPort(config_.listen, config_.transport->for_server(), &port);
     if (const std::string socket = config_.transport->unix_socket(config_.listen); !socket.empty())
       builder.AddListeningPort(socket, config_.transport->for_server());
-    // Two processes on one port would each get half of the calls: refuse instead.
+    // Without this, two processes could bind the same port and each receive half of the calls.
     builder.AddChannelArgument(GRPC_ARG_ALLOW_REUSEPORT, 0);
-    builder.AddChannelArgument(GRPC_ARG_ENABLE_CHANNELZ, 0);  // nobody reads it
+    builder.AddChannelArgument(GRPC_ARG_ENABLE_CHANNELZ, 0);  // Its statistics are never read.
     builder.SetMaxReceiveMessageSize(static_cast<int>(config_.message_bytes_max));
     for (auto& [name, service] : services_) builder.RegisterService(&service);
     give_to_grpc();
@@ -228,7 +229,7 @@ class Server::Impl {
       server_.reset();
       return absl::AlreadyExistsError(
           absl::StrCat("cannot listen on ", config_.listen,
-                       ": the port is in use or the address is not this machine's"));
+                       ": the port is in use or the address is not local"));
     }
     set_serving(true);
     return port;
@@ -247,33 +248,33 @@ class Server::Impl {
     drain_ends_ms_ = clock_.steady_ms() + deadline.remaining_ms(clock_);
     server_->Shutdown(std::chrono::system_clock::now() +
                       std::chrono::milliseconds(deadline.remaining_ms(clock_)));
-    pool_.stop();  // before the server goes: a handler that is still running answers into it
+    pool_.stop();  // Stop the pool first: running handlers still respond through the server.
     server_.reset();
     take_from_grpc();
     for (const auto& [method, served] : served_) {
       if (served.cut == 0) continue;
-      telemetry::log(telemetry::Level::kWarning, "calls_cut_at_drain",
+      telemetry::log(telemetry::Level::kWarning, "calls_cancelled_at_shutdown",
                      {{"method", method}, {"running", std::to_string(served.cut)}});
     }
   }
 
-  // Of one method.
+  // Counters of one method.
   struct Served {
     std::atomic<uint64_t> calls{0}, without_order{0};
-    std::atomic<uint64_t> cancelled{
-        0};                        // by its caller, or out of time, before the answer had left
-    std::atomic<uint64_t> cut{0};  // still running when the time to drain was over
+    // Cancelled by the client or timed out before the reply was sent.
+    std::atomic<uint64_t> cancelled{0};
+    std::atomic<uint64_t> cut{0};  // Still running at the drain deadline.
   };
 
   std::atomic<uint64_t> calls_{0}, failures_{0}, overloaded_{0}, without_order_{0};
-  std::map<std::string, Served> served_;  // complete once the server starts
+  std::map<std::string, Served> served_;  // No keys are added after start().
 
  private:
   struct Handler {
     std::string name;
     bool blocking;
     resilience::Work work;
-    std::span<const std::string_view> callers;  // roles
+    std::span<const std::string_view> callers;  // Roles that may call the method.
     Served& served;
     MakeRequest make_request;
     Invoke invoke;
@@ -284,7 +285,8 @@ class Server::Impl {
     ++calls_;
     ++handler.served.calls;
     std::shared_ptr<google::protobuf::MessageLite> request = handler.make_request();
-    const bool readable = from_buffer(bytes, request.get());  // and wiped, whoever sent it
+    // Parse before the role check, so that the buffer is zeroed for every caller.
+    const bool readable = from_buffer(bytes, request.get());
     if (config_.transport->encrypted()) {
       if (absl::Status may = call->check_role(handler.callers); !may.ok()) {
         answer(call, may, nullptr);
@@ -292,7 +294,7 @@ class Server::Impl {
       }
     }
     if (!readable) {
-      answer(call, absl::InvalidArgumentError("the request is not readable"), nullptr);
+      answer(call, absl::InvalidArgumentError("cannot parse the request"), nullptr);
       return;
     }
     if (absl::Status admitted = call->admit(ledger_, *request); !admitted.ok()) {
@@ -305,7 +307,7 @@ class Server::Impl {
     }
     auto run = [this, call, request, &invoke = handler.invoke] {
       if (call->cancelled() || call->deadline().passed(clock_)) {
-        answer(call, absl::DeadlineExceededError("the deadline passed before the work began"),
+        answer(call, absl::DeadlineExceededError("the deadline expired before the handler started"),
                nullptr);
         return;
       }
@@ -324,7 +326,7 @@ class Server::Impl {
                                             {"queued", std::to_string(pool_.queued())}});
       answer(call,
              refuse(absl::StatusCode::kResourceExhausted, "overloaded",
-                    "too many calls are waiting here", true, 50),
+                    "the server is overloaded; retry later", true, 50),
              nullptr);
     }
   }
@@ -388,11 +390,11 @@ void Server::export_metrics(telemetry::Registry& metrics) const {
     auto& counter =
         metrics.counter("bookstore_rpc_served_total", "Calls served.", {{"method", method}});
     auto& without_order = metrics.counter("bookstore_rpc_served_without_order_total",
-                                          "Calls served that named no order in their metadata.",
+                                          "Calls served without order metadata.",
                                           {{"method", method}});
     auto& cancelled =
         metrics.counter("bookstore_rpc_served_cancelled_total",
-                        "Calls whose caller did not wait for the answer.", {{"method", method}});
+                        "Calls cancelled or timed out before the reply.", {{"method", method}});
     metrics.on_collect([&counter, &without_order, &cancelled, &served = served] {
       counter.raise_to(served.calls);
       cancelled.raise_to(served.cancelled);

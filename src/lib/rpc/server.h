@@ -20,32 +20,38 @@ class MessageLite;
 
 namespace bookstore::rpc {
 
-// One call being served. Valid until its reply is given; any thread.
+// A call as seen by its handler. Valid until the handler responds; may be used from any thread.
 class ServerCall {
  public:
   virtual ~ServerCall() = default;
   virtual base::Deadline deadline() const = 0;
-  // The client went away or cancelled: stop when convenient, the reply is not read.
+  // Returns true once the client has cancelled or disconnected. The reply will then be discarded,
+  // so the handler may stop early.
   virtual bool cancelled() const = 0;
   virtual const std::string& traceparent() const = 0;
-  // The order of the call's metadata; order_id is empty for a call about no order. With a ledger,
-  // `recorder` is the order's history here; the arrival is already recorded.
+  // Returns the order from the call's metadata; order_id is empty if there is none. If the server
+  // has an order registry, `recorder` is the order's local history and already has the receive
+  // event.
   virtual const OrderScope& order() const = 0;
-  // The clock that came with the call, for services that keep clocks in rows and have no ledger.
+  // The request's vector clock and the one to reply with, for services that store clocks in
+  // database rows and have no order registry.
   virtual const causality::VectorClock& incoming_clock() const = 0;
   virtual void set_reply_clock(const causality::VectorClock& clock) = 0;
 };
 
-// A gRPC server of this process's services, with health and reflection. With certificates, a method
-// is served to the roles that may call it (contracts/callers.h), health to every holder of one.
-// Handlers of handle() run on a bounded pool and may block; when more waits than can be worked off
-// soon (resilience::AdaptiveLimit) the call is answered RESOURCE_EXHAUSTED `overloaded` at once.
-// With a ledger the wrapper ticks, merges and answers clocks for every call that carries an order:
-// a method named Init creates the state, any other needs it. Handlers cannot forget.
+// gRPC server for this process's services, with health checking and reflection.
+// - With mutual TLS, each method is restricted to the roles in contracts/callers.h. The health
+//   service accepts any valid certificate.
+// - Handlers registered with handle() run on a bounded pool and may block. Calls above the
+//   concurrency limit (resilience::AdaptiveLimit) fail at once with RESOURCE_EXHAUSTED
+//   `overloaded`.
+// - With an order registry, the server records the receive and send events and returns the vector
+//   clock for every call that carries an order, so handlers need not. A method named Init creates
+//   the order's state; all other methods require it.
 class Server {
  public:
   struct Config {
-    std::string listen;  // HOST:PORT, port 0 for any
+    std::string listen;  // HOST:PORT; port 0 selects a free port.
     size_t threads = 4;
     size_t queue_capacity = 256;
     size_t message_bytes_max = 1 << 20;
@@ -54,13 +60,14 @@ class Server {
   struct Counters {
     uint64_t calls = 0, failures = 0, overloaded = 0, without_order = 0;
   };
-  // `ledger` may be null; it and `clock` outlive the server.
+  // The order registry may be null. It and `clock` must outlive the server.
   Server(Config config, const base::Clock& clock, causality::Ledger* ledger = nullptr);
   ~Server();
   Server(const Server&) = delete;
   Server& operator=(const Server&) = delete;
 
-  // Before start() only. Registering must cover every method of a service (CHECK at start).
+  // Registers a handler that may block. Call it before start(), which CHECKs that every method of
+  // each registered service has a handler.
   template <class M>
   void handle(
       const M& method,
@@ -81,7 +88,8 @@ class Server {
         });
   }
 
-  // The handler must not block; it may answer later, from any thread, exactly once.
+  // Like handle(), but the handler runs on a gRPC thread and must not block. It must respond
+  // exactly once, possibly later and from any thread.
   template <class M>
   void handle_async(const M& method,
                     std::function<void(std::shared_ptr<ServerCall>, typename M::Request,
@@ -104,15 +112,17 @@ class Server {
         });
   }
 
-  // Binds, starts serving, health says SERVING. The port bound; AlreadyExists if it is taken.
+  // Binds, starts serving and sets the health status to SERVING. Returns the bound port,
+  // AlreadyExists if the address cannot be bound, or FailedPrecondition if the transport forbids
+  // it.
   absl::StatusOr<int> start();
-  // Health of the whole server and of each of its services.
+  // Sets the health status of the server and of each of its services.
   void set_serving(bool serving);
-  // Refuses new calls, lets those running finish until the deadline, then cancels. Idempotent.
+  // Rejects new calls, lets running calls finish until `deadline`, then cancels them. Idempotent.
   void shutdown(base::Deadline deadline);
   Counters counters() const;
-  // Calls by method, as bookstore_rpc_served_total. After the last handle(); `metrics` does not
-  // outlive the server's last render.
+  // Exports per-method counters (bookstore_rpc_served_*). Call it after the last handle().
+  // `metrics` must not be rendered after the server is destroyed.
   void export_metrics(telemetry::Registry& metrics) const;
 
  private:

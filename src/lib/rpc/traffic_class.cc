@@ -12,7 +12,7 @@ using resilience::Work;
 
 struct WorkRule {
   std::string_view service;
-  std::string_view method;  // empty: every one that has no rule of its own above
+  std::string_view method;  // Empty matches any method. The first matching rule applies.
   Work work;
 };
 
@@ -37,14 +37,14 @@ constexpr WorkRule kWorkRules[] = {
 }  // namespace
 
 Work work_of(std::string_view service, std::string_view method) {
-  // Somebody else's: `bench cluster` asks etcd.
+  // Third-party services, such as etcd in `bench cluster`.
   if (!service.starts_with("bookstore.")) return Work::kBackground;
   const auto* rule =
       std::find_if(std::begin(kWorkRules), std::end(kWorkRules), [&](const WorkRule& one) {
         return one.service == service && (one.method.empty() || one.method == method);
       });
   BOOKSTORE_CHECK(rule != std::end(kWorkRules), std::string(service),
-                  " says nowhere what it is for");
+                  " has no traffic class: add a rule to rpc/traffic_class.cc");
   return rule->work;
 }
 

@@ -6,8 +6,8 @@
 
 namespace bookstore::rpc {
 
-// What a method is for, which says how calls of it are guarded. CHECKs that a service of ours is
-// known: a new one says it before anybody can call it.
+// Returns the traffic class of a method, which selects its failure policy and load-shedding
+// priority. CHECK-fails for a bookstore service without a rule in traffic_class.cc.
 resilience::Work work_of(std::string_view service, std::string_view method);
 
 }  // namespace bookstore::rpc

@@ -17,8 +17,7 @@ namespace {
 
 constexpr unsigned kLookAgainSeconds = 1;
 
-// `address` is HOST:PORT, or unix:PATH. A name may mean any machine, but for the one that has a
-// meaning.
+// `address` is HOST:PORT or unix:PATH. Host names other than "localhost" are treated as remote.
 bool on_this_machine(std::string_view address) {
   if (address.starts_with("unix:")) return true;
   std::string_view host = address.substr(0, address.rfind(':'));
@@ -36,9 +35,9 @@ Options with_files(Options options) {
   return options;
 }
 
-std::mutex process_mutex;  // guards the process's own
+std::mutex process_mutex;  // Guards process_transport().
 
-// Never destroyed: gRPC's threads may outlive main().
+// Never destroyed, because gRPC's threads may outlive main().
 std::shared_ptr<const Transport>& process_transport() {
   static auto* const transport = new std::shared_ptr<const Transport>(
       std::make_shared<Transport>(Transport::Plaintext::kOnThisMachine));
@@ -80,8 +79,8 @@ absl::Status Transport::allows(std::string_view address) const {
     return absl::OkStatus();
   return absl::FailedPreconditionError(absl::StrCat(
       base::absl_view(address),
-      " is not this machine alone, and orders and cards would cross the network unencrypted: give "
-      "--tls-ca and --tls-certificate ('./bookstore certificates' makes them), or allow it with "
+      " is not a loopback address, so orders and cards would cross the network unencrypted: pass "
+      "--tls-ca and --tls-certificate ('./bookstore certificates' creates them), or allow it with "
       "--plaintext"));
 }
 

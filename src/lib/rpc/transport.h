@@ -14,39 +14,42 @@ class ServerCredentials;
 
 namespace bookstore::rpc {
 
-// How a process speaks with the others: in plaintext, which stays on this machine unless somebody
-// said otherwise, or by mutual TLS, where both sides show a certificate of the shop's own
-// authority. Immutable; any thread.
+// Transport security for gRPC clients and servers: either plaintext, by default restricted to this
+// host, or mutual TLS with certificates from the shop's own certificate authority. Immutable and
+// thread-safe.
 class Transport {
  public:
   enum class Plaintext { kOnThisMachine, kEverywhere };
-  // PEM. The key and its certificate may be one file, which can then be replaced in one step.
+  // Paths of PEM files. The key and the certificate may share a file, to be replaced atomically.
   struct Files {
     std::string authorities;
     std::string certificate;
     std::string key;
   };
-  // `neighbours`: HOST:PORT of servers that are called at their unix_socket().
+  // Selects plaintext. `local_peers` lists the HOST:PORT of servers to call via their
+  // unix_socket().
   explicit Transport(Plaintext plaintext, std::vector<std::string> neighbours = {});
-  // Files that are replaced are taken up within two seconds, by new connections.
+  // Selects mutual TLS. New connections use replaced files within two seconds.
   explicit Transport(const Files& files);
   ~Transport();
   Transport(const Transport&) = delete;
   Transport& operator=(const Transport&) = delete;
 
-  // The process's own, which whatever is given no other uses: nobody can forget to encrypt. At
-  // first plaintext on this machine. use() comes before the first client and server.
+  // The process-wide transport, initially host-only plaintext. It is the default of every client
+  // and server, so none can be left unencrypted by mistake. Call use() before creating any of them.
   static std::shared_ptr<const Transport> of_process();
   static void use(std::shared_ptr<const Transport> transport);
 
   bool encrypted() const { return channel_ != nullptr; }
-  // FailedPrecondition, with what to do, for plaintext to or at HOST:PORT that is not this
-  // machine's own.
+  // Returns FailedPrecondition, with the remedy, if calling or listening on `address` (HOST:PORT)
+  // would send plaintext off this host without permission.
   absl::Status allows(std::string_view address) const;
 
-  // What gRPC is given. Private to rpc.
-  // Where the server at this loopback address listens besides; empty: nowhere. The name is abstract
-  // (unix(7)): like the port it ends with its process and belongs to a network namespace.
+  // The functions below are internal to rpc.
+  //
+  // Returns the Unix socket on which the server at this loopback address also listens, or empty if
+  // there is none. The name is abstract (unix(7)): like a port, it is released when the process
+  // exits and is scoped to a network namespace.
   std::string unix_socket(std::string_view address) const;
   std::string target(const std::string& address) const;
   std::shared_ptr<grpc::ChannelCredentials> for_channel() const;
@@ -55,7 +58,7 @@ class Transport {
  private:
   const Plaintext plaintext_ = Plaintext::kOnThisMachine;
   const std::vector<std::string> neighbours_;
-  std::shared_ptr<grpc::ChannelCredentials> channel_;  // null: plaintext
+  std::shared_ptr<grpc::ChannelCredentials> channel_;  // Null for plaintext.
   std::shared_ptr<grpc::ServerCredentials> server_;
 };
 

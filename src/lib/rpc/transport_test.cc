@@ -1,4 +1,4 @@
-// Real sockets, real certificates: who may vote and raise a fence, and who may not.
+// Tests, with real sockets and certificates, which callers may send Raft messages and raise fences.
 #include "rpc/transport.h"
 
 #include <gmock/gmock.h>
@@ -43,7 +43,7 @@ class TransportTest : public ::testing::Test {
     std::filesystem::remove_all(folder_);
   }
 
-  // In one step, as `./bookstore certificates` does it.
+  // Replaces the file atomically, as `./bookstore certificates` does.
   std::string write(const std::string& name, const std::string& text) const {
     const auto path = folder_ / name;
     std::ofstream(path.string() + ".new") << text;
@@ -60,7 +60,7 @@ class TransportTest : public ::testing::Test {
     return std::make_shared<Transport>(Transport::Files{folder_ / "ca.pem", file, file});
   }
 
-  // An executor and inventory in one: what counts votes and what keeps fences.
+  // Starts a server with the executor's peer service and the inventory service.
   void serve(TransportPtr transport, const std::string& listen = "127.0.0.1:0") {
     server_ = std::make_unique<Server>(
         Server::Config{.listen = listen, .transport = std::move(transport)}, clock_);
@@ -117,7 +117,7 @@ class TransportTest : public ::testing::Test {
   std::unique_ptr<Client> client_;
 };
 
-TEST_F(TransportTest, AnExecutorVotesAndRaisesFences) {
+TEST_F(TransportTest, ExecutorRoleMayVoteAndRaiseFence) {
   serve(with_certificate("executor"));
   connect(with_certificate("executor"));
   EXPECT_TRUE(vote().ok()) << vote();
@@ -126,7 +126,7 @@ TEST_F(TransportTest, AnExecutorVotesAndRaisesFences) {
   EXPECT_EQ(fence_, 7u);
 }
 
-TEST_F(TransportTest, WhoHasAnotherRoleDoesNeither) {
+TEST_F(TransportTest, RejectsOtherRoles) {
   serve(with_certificate("executor"));
   for (const std::string_view role : contracts::kRoles) {
     if (role == "executor") continue;
@@ -138,22 +138,22 @@ TEST_F(TransportTest, WhoHasAnotherRoleDoesNeither) {
   }
 }
 
-TEST_F(TransportTest, WhoHasAnotherAuthoritysCertificateDoesNeither) {
+TEST_F(TransportTest, RejectsCertificateFromOtherAuthority) {
   serve(with_certificate("executor"));
   const auto stranger = crypto::make_authority("Test shop", 1).value();
   const std::string forged = write_identity("forged.pem", stranger, "executor");
-  // It trusts us, so that it is ours to refuse.
+  // The client trusts the server's authority, so the rejection must come from the server.
   connect(std::make_shared<Transport>(Transport::Files{folder_ / "ca.pem", forged, forged}));
   expect_powerless();
 }
 
-TEST_F(TransportTest, WhoSpeaksInPlaintextDoesNeither) {
+TEST_F(TransportTest, RejectsPlaintextClient) {
   serve(with_certificate("executor"));
   connect(std::make_shared<Transport>(Transport::Plaintext::kOnThisMachine));
   expect_powerless();
 }
 
-TEST_F(TransportTest, WhoShowsNoCertificateDoesNeither) {
+TEST_F(TransportTest, RejectsClientWithoutCertificate) {
   serve(with_certificate("executor"));
   grpc::ChannelArguments arguments;
   arguments.SetSslTargetNameOverride(contracts::certificate_name("executor"));
@@ -175,7 +175,7 @@ TEST_F(TransportTest, WhoShowsNoCertificateDoesNeither) {
   EXPECT_EQ(votes_, 0);
 }
 
-TEST_F(TransportTest, EveryRoleMayAskForHealthAndKnowsWhomItAsks) {
+TEST_F(TransportTest, HealthCheckAcceptsAnyRoleAndVerifiesServerRole) {
   serve(with_certificate("executor"));
   const TransportPtr before = Transport::of_process();
   Transport::use(with_certificate("fraud"));
@@ -187,7 +187,7 @@ TEST_F(TransportTest, EveryRoleMayAskForHealthAndKnowsWhomItAsks) {
   Transport::use(before);
 }
 
-TEST_F(TransportTest, NobodyTalksToAServerOfAnotherRole) {
+TEST_F(TransportTest, ClientRejectsServerWithWrongRole) {
   serve(with_certificate("fraud"));
   connect(with_certificate("executor"), "executor");
   EXPECT_TRUE(absl::IsUnavailable(vote()));
@@ -196,11 +196,11 @@ TEST_F(TransportTest, NobodyTalksToAServerOfAnotherRole) {
   EXPECT_TRUE(vote().ok()) << vote();
 }
 
-TEST_F(TransportTest, RenewedFilesAreTakenUpWhileItRuns) {
+TEST_F(TransportTest, ReloadsRenewedCertificatesWithoutRestart) {
   serve(with_certificate("executor"));
   const auto next = crypto::make_authority("Next authority", 1).value();
   const std::string caller = write_identity("next.pem", next, "executor");
-  // One who trusts both authorities, and is signed by the next.
+  // A client that trusts both authorities and has a certificate from the new one.
   write("both.pem", authority_.certificate + next.certificate);
   const auto renewed =
       std::make_shared<Transport>(Transport::Files{folder_ / "both.pem", caller, caller});
@@ -212,14 +212,14 @@ TEST_F(TransportTest, RenewedFilesAreTakenUpWhileItRuns) {
   absl::Status voted = vote();
   while (!voted.ok() && !deadline.passed(clock_)) voted = vote();
   EXPECT_TRUE(voted.ok()) << voted;
-  // Who was trusted before is not any more.
+  // Certificates of the old authority are no longer accepted.
   const std::string old = write_identity("old.pem", authority_, "executor");
   votes_ = 0;
   connect(std::make_shared<Transport>(Transport::Files{folder_ / "both.pem", old, old}));
   expect_powerless();
 }
 
-TEST_F(TransportTest, PlaintextStaysOnThisMachineUnlessSomebodySaysOtherwise) {
+TEST_F(TransportTest, PlaintextIsLoopbackOnlyByDefault) {
   const Transport plain(Transport::Plaintext::kOnThisMachine);
   for (const char* own :
        {"127.0.0.1:7201", "127.9.9.9:0", "localhost:7201", "[::1]:7201", "unix:/run/x"})
@@ -232,7 +232,7 @@ TEST_F(TransportTest, PlaintextStaysOnThisMachineUnlessSomebodySaysOtherwise) {
   }
 }
 
-TEST_F(TransportTest, AServerAndAClientRefuseToLeaveTheMachineInPlaintext) {
+TEST_F(TransportTest, ServerAndClientRejectRemotePlaintextAddress) {
   const auto plain = std::make_shared<Transport>(Transport::Plaintext::kOnThisMachine);
   Server server({.listen = "0.0.0.0:0", .transport = plain}, clock_);
   EXPECT_THAT(base::str(server.start().status().message()), HasSubstr("--tls-certificate"));
@@ -241,8 +241,8 @@ TEST_F(TransportTest, AServerAndAClientRefuseToLeaveTheMachineInPlaintext) {
   EXPECT_TRUE(absl::IsFailedPrecondition(vote()));
 }
 
-TEST_F(TransportTest, ANeighbourIsCalledAtItsUnixSocketAndFoundThereAfterARestart) {
-  serve(Transport::of_process());  // at any port, and so by TCP alone
+TEST_F(TransportTest, LocalPeerIsCalledViaUnixSocketAcrossRestarts) {
+  serve(Transport::of_process());  // Port 0, so it listens on TCP only.
   connect(std::make_shared<Transport>(Transport::Plaintext::kOnThisMachine, std::vector{address_}));
   EXPECT_FALSE(vote().ok());
   for (int start = 0; start < 2; ++start) {
@@ -252,10 +252,10 @@ TEST_F(TransportTest, ANeighbourIsCalledAtItsUnixSocketAndFoundThereAfterARestar
     while (!vote().ok()) ASSERT_FALSE(deadline.passed(clock_));
   }
   connect(Transport::of_process());
-  EXPECT_TRUE(vote().ok()) << "everybody else still calls its port";
+  EXPECT_TRUE(vote().ok()) << "other clients must still reach the TCP port";
 }
 
-TEST_F(TransportTest, OnlyPlaintextAtALoopbackAddressHasAUnixSocket) {
+TEST_F(TransportTest, OnlyPlaintextLoopbackAddressHasUnixSocket) {
   EXPECT_EQ(with_certificate("executor")->unix_socket("127.0.0.1:7201"), "");
   const Transport plain(Transport::Plaintext::kEverywhere, {"10.0.0.1:7201"});
   EXPECT_EQ(plain.target("10.0.0.1:7201"), "10.0.0.1:7201");

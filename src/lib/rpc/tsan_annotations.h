@@ -1,9 +1,9 @@
 #pragma once
 
-// gRPC's library is not built with ThreadSanitizer: how it passes a call from one thread to the
-// next, or to a server in the same process (tests), is hidden from it, and all that a call touches
-// would look like a race. These say it: what a thread wrote before it gave to gRPC is read after
-// another took from it. In other builds they are nothing.
+// ThreadSanitizer annotations for gRPC. The gRPC library is not instrumented, so TSan cannot see
+// how it passes a call between threads, or to a server in the same process, and would report all
+// data of a call as racy. These functions add the missing happens-before edges. They are no-ops in
+// other builds.
 
 #if defined(__SANITIZE_THREAD__)
 #include <sanitizer/tsan_interface.h>
@@ -12,24 +12,25 @@
 namespace bookstore::rpc {
 
 #if defined(__SANITIZE_THREAD__)
-// One for all calls: more is taken for ordered than is, so a race between two calls is only seen
-// when they overlap. A mark for each call could not follow it into the server.
-inline char grpc_hand_off;
+// One synchronisation address for all calls. This over-approximates the ordering, so a race between
+// two calls is detected only if they overlap. A per-call address could not follow a call into the
+// server.
+inline char grpc_sync_address;
 
-// Before a call of gRPC that starts or answers something.
+// Call before a gRPC function that starts or completes an operation.
 inline void give_to_grpc() {
-  __tsan_release(&grpc_hand_off);
+  __tsan_release(&grpc_sync_address);
 }
-// After one that waits.
+// Call after a gRPC function that waits.
 inline void take_from_grpc() {
-  __tsan_acquire(&grpc_hand_off);
+  __tsan_acquire(&grpc_sync_address);
 }
 #else
 inline void give_to_grpc() {}
 inline void take_from_grpc() {}
 #endif
 
-// First in everything that gRPC calls.
+// Declare one at the top of every callback that gRPC invokes.
 class [[maybe_unused]] CalledByGrpc {
  public:
   CalledByGrpc() { take_from_grpc(); }

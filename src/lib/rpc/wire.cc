@@ -22,7 +22,7 @@ void zero_and_free(void* bytes, size_t size) {
   std::free(bytes);
 }
 
-// Nobody else reads them: each message has its own part of what the connection received.
+// Writing is safe because each message has its own part of the connection's receive buffer.
 void zero(const grpc::Slice& slice) {
   ::explicit_bzero(const_cast<uint8_t*>(slice.begin()), slice.size());
 }
@@ -34,7 +34,7 @@ bool parse(const std::vector<grpc::Slice>& slices, google::protobuf::MessageLite
   std::string bytes;
   size_t size = 0;
   for (const grpc::Slice& slice : slices) size += slice.size();
-  bytes.reserve(size);  // growing would leave copies behind
+  bytes.reserve(size);  // Reallocation would leave unzeroed copies.
   for (const grpc::Slice& slice : slices) {
     bytes.append(reinterpret_cast<const char*>(slice.begin()), slice.size());
   }

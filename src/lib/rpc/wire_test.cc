@@ -21,7 +21,7 @@ CheckCardRequest request() {
   return request;
 }
 
-// A message as it lies in the memory of a connection, in pieces.
+// A received message, split into slices as in a connection's receive buffer.
 class Received {
  public:
   Received(std::string bytes, size_t pieces) : bytes_(std::move(bytes)) {
@@ -42,7 +42,7 @@ class Received {
   grpc::ByteBuffer buffer_;
 };
 
-TEST(Wire, AMessageIsReadOnceAndLeavesNothingBehind) {
+TEST(Wire, FromBufferZeroesParsedMessage) {
   for (const size_t pieces : {1, 2}) {
     const Received received(request().SerializeAsString(), pieces);
     CheckCardRequest read;
@@ -52,14 +52,14 @@ TEST(Wire, AMessageIsReadOnceAndLeavesNothingBehind) {
   }
 }
 
-TEST(Wire, AnUnreadableMessageLeavesNothingBehindEither) {
+TEST(Wire, FromBufferZeroesMalformedMessage) {
   const Received received(request().SerializeAsString() + "\x0f", 1);
   CheckCardRequest read;
   EXPECT_FALSE(from_buffer(received.buffer(), &read));
   EXPECT_TRUE(received.zeroed());
 }
 
-TEST(Wire, WhatIsWrittenIsRead) {
+TEST(Wire, MessageRoundTrips) {
   CheckCardRequest read;
   ASSERT_TRUE(from_buffer(to_buffer(request()), &read));
   EXPECT_EQ(read.SerializeAsString(), request().SerializeAsString());

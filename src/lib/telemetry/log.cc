@@ -13,8 +13,9 @@
 namespace bookstore::telemetry {
 namespace {
 
-// stderr, or what a test put in its place. One write() per line, so that lines of processes that
-// share a terminal do not mix. The base class's mutex guards sink_.
+// Writes lines to stderr, or to the sink that a test installed. Uses one write() per line, so that
+// the output of processes sharing a terminal is not interleaved. The base class's mutex guards
+// sink_.
 class LineSink final : public spdlog::sinks::base_sink<std::mutex> {
  public:
   void replace(std::function<void(const std::string&)> replacement) {
@@ -30,7 +31,7 @@ class LineSink final : public spdlog::sinks::base_sink<std::mutex> {
       sink_(std::string(buffer.data(), buffer.size() - 1));
       return;
     }
-    // Nothing sensible can be done when stderr is gone.
+    // A failed write to stderr cannot be reported, so it is ignored.
     [[maybe_unused]] const ssize_t written = ::write(STDERR_FILENO, buffer.data(), buffer.size());
   }
   void flush_() override {}
@@ -42,7 +43,7 @@ class LineSink final : public spdlog::sinks::base_sink<std::mutex> {
 struct State {
   std::shared_ptr<LineSink> sink = std::make_shared<LineSink>();
   spdlog::logger logger{"bookstore", sink};
-  std::string service;  // written by init_log before threads start
+  std::string service;  // Set by init_log() before threads start.
 
   State() {
     logger.set_formatter(std::make_unique<spdlog::pattern_formatter>(
@@ -50,7 +51,7 @@ struct State {
   }
 };
 
-// Never destroyed: threads may log while static objects die.
+// The state is never destroyed, because threads may log during static destruction.
 State& state() {
   static State& instance = *new State;
   return instance;
@@ -77,7 +78,8 @@ bool is_plain(std::string_view value) {
   return true;
 }
 
-// A value cannot forge a second line or a second field.
+// Appends `value`, quoting and escaping it if necessary, so that it cannot inject a line or a
+// field.
 void append_value(std::string& line, std::string_view value) {
   if (is_plain(value)) {
     line += value;

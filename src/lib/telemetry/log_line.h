@@ -6,14 +6,17 @@
 
 #include "telemetry/log.h"
 
-// What log.cc and throttle.cc give each other.
+// Internal interface between log.cc and throttle.cc. All functions are thread-safe.
 namespace bookstore::telemetry {
 
+// Returns true if `level` is at or above the minimum log level.
 bool worth_a_line(Level level);
-// "event=pool_exhausted waiting=3": what log() writes after time, level and service.
+// Formats the part of a line after time, level and service, such as "event=pool_exhausted
+// waiting=3".
 std::string format_event(std::string_view event, std::initializer_list<Field> fields);
+// Writes a line whose `text` was produced by format_event().
 void write_event(Level level, const std::string& text);
-// The next line of every event is the first again: what one test swallowed is not the next one's.
+// Discards all throttling state, so that lines suppressed in one test do not affect the next.
 void forget_throttled();
 
 }  // namespace bookstore::telemetry

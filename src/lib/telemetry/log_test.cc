@@ -18,7 +18,7 @@ class LogTest : public ::testing::Test {
   std::vector<std::string> lines_;
 };
 
-TEST_F(LogTest, ALineIsKeysAndValues) {
+TEST_F(LogTest, WritesKeyValueLine) {
   log(Level::kWarning, "peer_lost", {{"peer", "payment"}, {"reason", "connection refused"}});
   ASSERT_EQ(lines_.size(), 1u);
   EXPECT_THAT(lines_[0], ::testing::MatchesRegex(
@@ -26,29 +26,29 @@ TEST_F(LogTest, ALineIsKeysAndValues) {
                              "event=peer_lost peer=payment reason=\"connection refused\""));
 }
 
-TEST_F(LogTest, LinesBelowTheLevelAreNotWritten) {
+TEST_F(LogTest, SkipsLinesBelowMinimumLevel) {
   log(Level::kDebug, "details");
   EXPECT_TRUE(lines_.empty());
 }
 
-TEST_F(LogTest, AValueCannotForgeALineOrAField) {
+TEST_F(LogTest, EscapingPreventsLineAndFieldInjection) {
   log(Level::kInfo, "got", {{"name", "x\nlevel=error event=\"forged\"\r"}});
   ASSERT_EQ(lines_.size(), 1u);
   EXPECT_EQ(lines_[0].find('\n'), std::string::npos);
   EXPECT_THAT(lines_[0], ::testing::EndsWith("name=\"x\\nlevel=error event=\\\"forged\\\"?\""));
 }
 
-TEST_F(LogTest, BracesInAValueAreNoFormat) {
+TEST_F(LogTest, BracesInValueAreNotFormatSpecifiers) {
   log(Level::kInfo, "got", {{"name", "{}{0}"}});
   EXPECT_THAT(lines_.at(0), ::testing::EndsWith("name={}{0}"));
 }
 
-TEST_F(LogTest, WhatIsEmptyIsLeftOut) {
+TEST_F(LogTest, OmitsEmptyFields) {
   log(Level::kInfo, "call_failed", {{"order_id", ""}, {"peer", "fraud"}});
   EXPECT_THAT(lines_.at(0), ::testing::EndsWith("event=call_failed peer=fraud"));
 }
 
-TEST(LogLevel, IsReadFromItsName) {
+TEST(LogLevel, ParsesLevelName) {
   EXPECT_EQ(parse_level("warning"), Level::kWarning);
   EXPECT_EQ(parse_level("loud"), std::nullopt);
 }

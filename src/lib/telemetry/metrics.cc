@@ -31,7 +31,7 @@ void Histogram::observe(double milliseconds) {
 
 class Registry::Impl {
  public:
-  // One wrapper per metric; the key is the metric's address in prometheus.
+  // Returns the wrapper of a prometheus-cpp metric, creating it on first use.
   template <class Wrapper, class Metric>
   static Wrapper& wrap(std::map<Metric*, std::unique_ptr<Wrapper>>& wrappers, Metric& metric) {
     auto& slot = wrappers[&metric];
@@ -40,7 +40,7 @@ class Registry::Impl {
   }
 
   prometheus::Registry registry;
-  std::mutex mutex;  // guards the maps and `collectors`
+  std::mutex mutex;  // Guards the maps and `collectors`.
   std::map<prometheus::Counter*, std::unique_ptr<Counter>> counters;
   std::map<prometheus::Gauge*, std::unique_ptr<Gauge>> gauges;
   std::map<prometheus::Histogram*, std::unique_ptr<Histogram>> histograms;
@@ -97,9 +97,9 @@ std::string Registry::render() {
   return prometheus::TextSerializer().Serialize(impl_->registry.Collect());
 }
 
-const std::vector<double>& Registry::default_buckets_ms() {
+const std::vector<double>& Registry::default_buckets_seconds() {
   static const std::vector<double>& buckets = *new std::vector<double>{
-      0.5, 1, 2, 5, 10, 20, 50, 100, 200, 500, 1'000, 2'000, 5'000, 10'000};
+      0.0005, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10};
   return buckets;
 }
 

@@ -17,19 +17,20 @@ namespace bookstore::telemetry {
 
 using Labels = std::map<std::string, std::string>;
 
-// Only ever grows. Any thread.
+// A monotonically increasing count. Thread-safe.
 class Counter {
  public:
   explicit Counter(prometheus::Counter& counter) : counter_(counter) {}
   void increment(uint64_t n = 1);
-  // For a count that another module keeps: grows to `total`, never back. From on_collect only.
+  // Raises the counter to `total`, a count kept by another module. Never decreases it. Call only
+  // from a Registry::on_collect() callback.
   void raise_to(uint64_t total);
 
  private:
   prometheus::Counter& counter_;
 };
 
-// A level that goes up and down. Any thread.
+// A value that can go up and down. Thread-safe.
 class Gauge {
  public:
   explicit Gauge(prometheus::Gauge& gauge) : gauge_(gauge) {}
@@ -40,7 +41,7 @@ class Gauge {
   prometheus::Gauge& gauge_;
 };
 
-// How durations are spread. Any thread.
+// A distribution of observed values, in the unit of the metric's buckets. Thread-safe.
 class Histogram {
  public:
   explicit Histogram(prometheus::Histogram& histogram) : histogram_(histogram) {}
@@ -50,9 +51,10 @@ class Histogram {
   prometheus::Histogram& histogram_;
 };
 
-// The metrics of one process. Make each metric once, at start, and keep the reference: it is valid
-// as long as the registry. The same name and labels give the same metric. Names follow Prometheus:
-// bookstore_<part>_<what>_total for counters, …_ms for durations. Any thread.
+// Owns the Prometheus metrics of one process. Create each metric once at startup and keep the
+// reference, which is valid for the lifetime of the registry. The same name and labels return the
+// same metric. Names have the form bookstore_<component>_<quantity>_<unit>, and only counters end
+// in _total. Thread-safe.
 class Registry {
  public:
   Registry();
@@ -62,23 +64,24 @@ class Registry {
 
   Counter& counter(const std::string& name, const std::string& help, const Labels& labels = {});
   Gauge& gauge(const std::string& name, const std::string& help, const Labels& labels = {});
+  // `buckets` are upper bounds in ascending order. The default is for values in seconds.
   Histogram& histogram(const std::string& name, const std::string& help, const Labels& labels = {},
-                       const std::vector<double>& buckets_ms = default_buckets_ms());
+                       const std::vector<double>& buckets_ms = default_buckets_seconds());
 
-  // `collect` runs at the start of every render(), for values that are cheaper to ask than to keep.
-  // What it refers to must outlive the last render().
+  // Registers a callback that runs at the start of every render(), for values that are cheaper to
+  // compute on demand. Everything it references must outlive the last render().
   void on_collect(std::function<void()> collect);
 
-  // For what another module counts or knows: it is asked then.
+  // Register a counter or gauge whose value is read from the given callback on every render().
   void export_total(const std::string& name, const std::string& help, const Labels& labels,
                     std::function<uint64_t()> total);
   void export_level(const std::string& name, const std::string& help, const Labels& labels,
                     std::function<double()> level);
 
-  // Text exposition format 0.0.4.
+  // Returns all metrics in the Prometheus text exposition format 0.0.4.
   std::string render();
 
-  static const std::vector<double>& default_buckets_ms();
+  static const std::vector<double>& default_buckets_seconds();
 
  private:
   class Impl;

@@ -8,7 +8,7 @@ namespace {
 
 using ::testing::HasSubstr;
 
-TEST(Metrics, CountersGaugesAndHistogramsAreRendered) {
+TEST(Metrics, RendersCountersGaugesAndHistograms) {
   Registry registry;
   registry.counter("bookstore_orders_total", "Orders by outcome.", {{"outcome", "accepted"}})
       .increment(3);
@@ -22,20 +22,20 @@ TEST(Metrics, CountersGaugesAndHistogramsAreRendered) {
   EXPECT_THAT(text, HasSubstr("bookstore_checkout_ms_bucket{le=\"100\"} 1"));
 }
 
-TEST(Metrics, TheSameNameAndLabelsAreTheSameMetric) {
+TEST(Metrics, SameNameAndLabelsReturnSameMetric) {
   Registry registry;
   Counter& one = registry.counter("x_total", "X.", {{"a", "1"}});
   EXPECT_EQ(&one, &registry.counter("x_total", "X.", {{"a", "1"}}));
   EXPECT_NE(&one, &registry.counter("x_total", "X.", {{"a", "2"}}));
 }
 
-TEST(Metrics, ACollectorBringsInWhatAnotherModuleCounts) {
+TEST(Metrics, CollectorUpdatesCounterOnRender) {
   Registry registry;
   Counter& calls = registry.counter("calls_total", "Calls.");
   uint64_t count = 5;
   registry.on_collect([&] { calls.raise_to(count); });
   EXPECT_THAT(registry.render(), HasSubstr("calls_total 5"));
-  count = 4;  // a counter never falls
+  count = 4;  // A counter must not decrease.
   EXPECT_THAT(registry.render(), HasSubstr("calls_total 5"));
   count = 9;
   EXPECT_THAT(registry.render(), HasSubstr("calls_total 9"));

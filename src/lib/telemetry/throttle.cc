@@ -8,18 +8,18 @@ namespace bookstore::telemetry {
 namespace {
 
 struct Shared {
-  std::mutex mutex;  // guards table; not held while a line is written
+  std::mutex mutex;  // Guards `table`. Not held while a line is written.
   ThrottleTable table;
 };
 
-// Never destroyed: threads may log while static objects die.
+// The state is never destroyed, because threads may log during static destruction.
 Shared& shared() {
   static Shared& instance = *new Shared;
   return instance;
 }
 
 std::string with_more(std::string text, uint64_t more) {
-  if (more > 0) text += " more=" + std::to_string(more);
+  if (more > 0) text += " suppressed=" + std::to_string(more);
   return text;
 }
 
@@ -62,7 +62,7 @@ std::vector<ThrottleTable::Due> ThrottleTable::take_due(Spans spans, base::Stead
       entry = spans_.erase(entry);
     } else {
       due.push_back({std::move(span.last), span.swallowed - 1});
-      // The line that is written now begins the next span.
+      // The flushed line counts as the first line of the next window.
       span = {
           .ends_ms = now_ms + span.every_ms, .every_ms = span.every_ms, .written = 1, .last = {}};
       ++entry;

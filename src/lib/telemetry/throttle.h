@@ -14,53 +14,59 @@
 
 namespace bookstore::telemetry {
 
-// A line for what may happen a thousand times a second: the first is written at once, the others of
-// the next `every_ms` are counted, and the last of them is written when that time is over, with how
-// many more there were:
+// Rate-limits a log event that can occur thousands of times per second. The first occurrence is
+// logged immediately and opens a window of `window_ms`. Later occurrences in the window are
+// suppressed. When the window ends, the last of them is logged with the count of the others:
 //
 //   telemetry::Throttle("pool_exhausted", pool, 5'000)
 //       .log(telemetry::Level::kWarning, {{"waiting", std::to_string(waiting)}});
 //
 //   … event=pool_exhausted waiting=1
-//   … event=pool_exhausted waiting=64 more=1280        (five seconds later)
+//   … event=pool_exhausted waiting=64 suppressed=1280        (five seconds later)
 //
-// So every event is in some line: the lines plus all their `more`. Each `key` of an event (a peer,
-// a method; "" where there is one) is counted by itself. The counts are the process's, so this
-// object may be made where it is needed. Where the single cases matter, because each names its
-// order, allow `lines` of them instead of one. Any thread.
+// Every occurrence is thus either logged or counted in a `suppressed` field. The state is
+// process-wide, so a Throttle can be a temporary. Thread-safe.
 class Throttle {
  public:
+  // Each `key` of an event, such as a peer or a method, is limited separately; it may be empty.
+  // `max_lines` is the number of lines logged per window. Raise it if individual occurrences
+  // matter, for example because each names an order.
   Throttle(std::string_view event, std::string_view key, base::DurationMs every_ms, int lines = 1);
   void log(Level level, std::initializer_list<Field> fields = {}) const;
 
  private:
   const std::string event_;
-  const std::string id_;  // event and key
+  const std::string id_;  // Event name and key.
   const base::DurationMs every_ms_;
   const int lines_;
 };
 
-// Writes the last lines of the spans that are over, or of all. process::Process does it each second
-// and when it ends; without it a count would wait for the next line of its event.
+// Selects the windows that flush_throttled() flushes.
 enum class Spans { kOver, kAll };
+// Logs the last suppressed line of each selected window. process::Process calls this every second
+// and at exit. Otherwise a count would not be logged until its event occurs again. Thread-safe.
 void flush_throttled(Spans spans);
 
-// The rule alone, without clock and log. Bounded: at `spans_max` whatever is new shares one span.
+// The rate-limiting logic of Throttle, without clock or I/O. Memory is bounded: once there are
+// `max_windows` windows, all new ids share one. Not thread-safe.
 class ThrottleTable {
  public:
   struct Line {
     Level level;
     std::string text;
   };
+  // A line to log now, and the number of other lines that were suppressed in its window.
   struct Due {
     Line line;
     uint64_t more;
   };
   explicit ThrottleTable(size_t spans_max = 256) : spans_max_(spans_max) {}
 
-  // Write the line now, with this many swallowed before it; nothing: it was swallowed.
+  // Records an occurrence of `id`. Returns nullopt if the line is suppressed. Otherwise the caller
+  // must log it, and the result is the number of suppressed lines to report with it.
   std::optional<uint64_t> offer(const std::string& id, base::DurationMs every_ms, int lines,
                                 const Line& line, base::SteadyMs now_ms);
+  // Ends the selected windows and returns the last suppressed line of each that has one.
   std::vector<Due> take_due(Spans spans, base::SteadyMs now_ms);
 
  private:
@@ -69,7 +75,7 @@ class ThrottleTable {
     base::DurationMs every_ms = 0;
     int written = 0;
     uint64_t swallowed = 0;
-    Line last;  // of those
+    Line last;  // The most recent suppressed line.
   };
   Span& span_of(const std::string& id, base::SteadyMs now_ms);
 

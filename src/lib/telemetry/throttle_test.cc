@@ -12,11 +12,11 @@ namespace {
 
 using ::testing::ElementsAre;
 
-// However lines come, each is written or in one `more`, and no span has more lines than allowed.
+// For any sequence of events, each line is either logged or included in one suppressed count.
 TEST(ThrottleTable, EveryLineIsWrittenOrCounted) {
   std::mt19937 random(1);
   for (int round = 0; round < 200; ++round) {
-    ThrottleTable table(/*spans_max=*/4);
+    ThrottleTable table(/*max_windows=*/4);
     const int lines = 1 + static_cast<int>(random() % 3);
     uint64_t offered = 0;
     uint64_t accounted = 0;
@@ -37,7 +37,7 @@ TEST(ThrottleTable, EveryLineIsWrittenOrCounted) {
   }
 }
 
-TEST(ThrottleTable, TheLastOfASpanIsWrittenWhenTheSpanEnds) {
+TEST(ThrottleTable, FlushesLastSuppressedLineWhenWindowEnds) {
   ThrottleTable table;
   EXPECT_EQ(table.offer("shed", 1'000, 1, {Level::kWarning, "first"}, 0), 0u);
   EXPECT_EQ(table.offer("shed", 1'000, 1, {Level::kWarning, "second"}, 10), std::nullopt);
@@ -47,26 +47,26 @@ TEST(ThrottleTable, TheLastOfASpanIsWrittenWhenTheSpanEnds) {
   ASSERT_EQ(due.size(), 1u);
   EXPECT_EQ(due[0].line.text, "third");
   EXPECT_EQ(due[0].more, 1u);
-  // That line was the first of the next span.
+  // The flushed line used up the next window's allowance.
   EXPECT_EQ(table.offer("shed", 1'000, 1, {Level::kWarning, "fourth"}, 1'500), std::nullopt);
 }
 
-TEST(ThrottleTable, SoManyLinesOfASpanAsAreAllowed) {
+TEST(ThrottleTable, AllowsConfiguredNumberOfLinesPerWindow) {
   ThrottleTable table;
-  EXPECT_EQ(table.offer("silent", 1'000, 2, {Level::kWarning, "ord_1"}, 0), 0u);
-  EXPECT_EQ(table.offer("silent", 1'000, 2, {Level::kWarning, "ord_2"}, 1), 0u);
-  EXPECT_EQ(table.offer("silent", 1'000, 2, {Level::kWarning, "ord_3"}, 2), std::nullopt);
-  EXPECT_EQ(table.offer("silent", 1'000, 2, {Level::kWarning, "ord_4"}, 1'001), 1u);
+  EXPECT_EQ(table.offer("timed_out", 1'000, 2, {Level::kWarning, "ord_1"}, 0), 0u);
+  EXPECT_EQ(table.offer("timed_out", 1'000, 2, {Level::kWarning, "ord_2"}, 1), 0u);
+  EXPECT_EQ(table.offer("timed_out", 1'000, 2, {Level::kWarning, "ord_3"}, 2), std::nullopt);
+  EXPECT_EQ(table.offer("timed_out", 1'000, 2, {Level::kWarning, "ord_4"}, 1'001), 1u);
 }
 
-TEST(Throttle, KeysAreCountedByThemselves) {
+TEST(Throttle, LimitsEachKeySeparately) {
   const CapturedLog log;
   for (const char* peer : {"fraud", "payment", "fraud", "fraud"}) {
     Throttle("gave_up", peer, 60'000).log(Level::kWarning, {{"peer", peer}});
   }
   EXPECT_THAT(log.of("gave_up"), ElementsAre("gave_up peer=fraud", "gave_up peer=payment"));
   flush_throttled(Spans::kAll);
-  EXPECT_EQ(log.of("gave_up").back(), "gave_up peer=fraud more=1");
+  EXPECT_EQ(log.of("gave_up").back(), "gave_up peer=fraud suppressed=1");
 }
 
 }  // namespace

@@ -19,7 +19,7 @@ bool is_id(std::string_view text) {
   return is_hex(text) && text.find_first_not_of('0') != std::string_view::npos;
 }
 
-// Never the all-zero id, which means "absent".
+// Returns 16 random hex digits. Excludes the all-zero id, which is invalid.
 std::string random_id(base::Random& random) {
   uint64_t id = 0;
   while (id == 0) id = random.next();

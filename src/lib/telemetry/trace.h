@@ -5,19 +5,21 @@
 
 #include "base/random.h"
 
-// W3C Trace Context, version 00: "00-<32 hex trace id>-<16 hex span id>-<2 hex flags>".
-// We carry it through every call; the trace id is what a person searches the logs for.
+// Helpers for the `traceparent` header of W3C Trace Context, version 00:
+//   00-<32 hex digits of trace id>-<16 hex digits of span id>-<2 hex digits of flags>
+// The header is propagated across calls, so that operators can search the logs by trace id.
 namespace bookstore::telemetry {
 
-// Lower-case hex, no all-zero ids: anything else is to be treated as absent.
+// Returns true if `text` has this format, in lowercase and with non-zero ids. Callers treat an
+// invalid header as absent.
 bool valid_traceparent(std::string_view text);
 
-// A new trace.
+// Returns the traceparent of a new trace.
 std::string make_traceparent(base::Random& random);
-// The same trace with a span id of our own; a new trace when `parent` is not valid.
+// Returns `parent` with a new span id, or a new trace if `parent` is invalid.
 std::string child_traceparent(std::string_view parent, base::Random& random);
 
-// The 32 hex digits; empty when `traceparent` is not valid.
+// Returns the 32-digit trace id, or an empty string if `traceparent` is invalid.
 std::string trace_id(std::string_view traceparent);
 
 }  // namespace bookstore::telemetry

@@ -7,12 +7,12 @@ namespace {
 
 constexpr char kExample[] = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
 
-TEST(Trace, TheExampleOfTheStandardIsValid) {
+TEST(Trace, AcceptsW3cExample) {
   EXPECT_TRUE(valid_traceparent(kExample));
   EXPECT_EQ(trace_id(kExample), "4bf92f3577b34da6a3ce929d0e0e4736");
 }
 
-TEST(Trace, AnythingElseIsAbsent) {
+TEST(Trace, RejectsMalformedTraceparents) {
   for (const char* text : {"", "00-4BF92F3577B34DA6A3CE929D0E0E4736-00f067aa0ba902b7-01",
                            "01-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01",
                            "00-00000000000000000000000000000000-00f067aa0ba902b7-01",
@@ -24,14 +24,14 @@ TEST(Trace, AnythingElseIsAbsent) {
   }
 }
 
-TEST(Trace, WhatWeMakeIsValidAndDiffers) {
+TEST(Trace, GeneratedTracesAreValidAndDistinct) {
   base::SeededRandom random(7);
   const std::string one = make_traceparent(random), two = make_traceparent(random);
   EXPECT_TRUE(valid_traceparent(one)) << one;
   EXPECT_NE(trace_id(one), trace_id(two));
 }
 
-TEST(Trace, AChildStaysInItsTraceWithItsOwnSpan) {
+TEST(Trace, ChildKeepsTraceIdWithNewSpanId) {
   base::SeededRandom random(7);
   const std::string child = child_traceparent(kExample, random);
   EXPECT_TRUE(valid_traceparent(child));

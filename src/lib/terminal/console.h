@@ -9,8 +9,9 @@
 
 namespace bookstore::terminal {
 
-// What a command says to a person. Colours and moving progress lines only on a terminal.
-// One thread.
+// Writes lines, tables and progress bars for command-line tools. Uses colours and redraws progress
+// only if the stream is a terminal; NO_COLOR disables colours. Does not own the stream. Not
+// thread-safe.
 class Console {
  public:
   explicit Console(FILE* out);
@@ -19,9 +20,10 @@ class Console {
   bool coloured() const { return coloured_; }
   void line(std::string_view text);
   void table(const std::vector<std::string>& header, const std::vector<std::vector<Cell>>& rows);
-  // Redraws one line on a terminal; elsewhere prints only the last state, when done == total.
+  // Redraws the progress line on a terminal. Other streams get only the final state (done >=
+  // total).
   void progress(const base::Progress& progress);
-  // Takes a progress line that was not finished away, for what is printed by others next.
+  // Erases an unfinished progress line. Call it before other code writes to the stream.
   void end_progress();
 
  private:
@@ -31,7 +33,7 @@ class Console {
   bool progress_shown_ = false;
 };
 
-// "bookstore: <one sentence>" on stderr; the exit code of a failed command.
+// Prints "bookstore: <message>" to stderr and returns the exit code 1.
 int fail(const absl::Status& status);
 int fail(std::string_view sentence);
 

@@ -13,9 +13,9 @@ std::optional<base::WallMs> read_local_time(const std::string& text) {
     const std::string rest = end;
     if (rest != "" && rest != "Z") continue;
     std::tm same = time;
-    same.tm_isdst = -1;  // as the zone has it on that day
+    same.tm_isdst = -1;  // lets mktime() determine daylight saving time
     const std::time_t seconds = rest == "Z" ? timegm(&same) : std::mktime(&same);
-    // The 31st of June would become the 1st of July.
+    // Rejects dates that were normalised, such as 31 June to 1 July.
     if (seconds == -1 || same.tm_mday != time.tm_mday) return std::nullopt;
     return base::WallMs{seconds} * 1'000;
   }

@@ -7,10 +7,11 @@
 
 namespace bookstore::terminal {
 
-// "2026-03-14 18:00", also with a T between and with seconds: this machine's time, or with a Z at
-// the end UTC. Empty: no such moment, or a day without its hour.
+// Parses a time on the command line, such as "2026-03-14 18:00". Seconds and a 'T' separator are
+// optional. The time is local, or UTC with a trailing 'Z'. Returns nullopt for an invalid date or a
+// date without a time.
 std::optional<base::WallMs> read_local_time(const std::string& text);
-// "2026-03-14 18:00"
+// Formats the time in the local zone, e.g. "2026-03-14 18:00".
 std::string format_local_time(base::WallMs time_ms);
 
 }  // namespace bookstore::terminal

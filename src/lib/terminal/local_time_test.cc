@@ -5,7 +5,7 @@
 namespace bookstore::terminal {
 namespace {
 
-TEST(LocalTime, WhatIsWrittenIsReadBack) {
+TEST(LocalTime, ParseAndFormatRoundTrip) {
   const auto time = read_local_time("2026-03-14 18:05");
   ASSERT_TRUE(time);
   EXPECT_EQ(format_local_time(*time), "2026-03-14 18:05");
@@ -15,7 +15,7 @@ TEST(LocalTime, WhatIsWrittenIsReadBack) {
   EXPECT_EQ(read_local_time("1970-01-02 00:00Z"), 86'400'000);
 }
 
-TEST(LocalTime, WhatIsNoMomentIsNone) {
+TEST(LocalTime, RejectsInvalidOrIncompleteTimes) {
   for (const char* text : {"", "yesterday", "2026-03-14", "2026-06-31 10:00", "2026-13-01 10:00",
                            "2026-03-14 25:00", "2026-03-14 18:05 or so"})
     EXPECT_EQ(read_local_time(text), std::nullopt) << text;

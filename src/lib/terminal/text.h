@@ -8,7 +8,8 @@
 
 namespace bookstore::terminal {
 
-// What people read. Colours only where `colour` is true (a terminal that NO_COLOR does not forbid).
+// Pure functions that format text for terminal output; used by Console and the command-line tools.
+// ANSI colour codes are emitted only if `coloured` is true.
 enum class Colour { kPlain, kBold, kDim, kGreen, kYellow, kRed, kCyan };
 std::string paint(Colour colour, std::string_view text, bool coloured);
 
@@ -17,17 +18,18 @@ struct Cell {
   Colour colour = Colour::kPlain;
 };
 
-// Columns as wide as their widest cell, two spaces between, no trailing spaces; ends with a
-// newline. Widths are in characters of UTF-8.
+// Formats a table. Each column is as wide as its widest cell, in UTF-8 code points, and two spaces
+// separate columns. Every line ends with a newline and has no trailing spaces.
 std::string format_table(const std::vector<std::string>& header,
                          const std::vector<std::vector<Cell>>& rows, bool coloured);
 
-// "1.2 MB", "312 kB": for people.
+// Formats a size in decimal units: "1.2 MB", "312 kB".
 std::string format_bytes(uint64_t bytes);
-// "850 ms", "12 s", "3 min 20 s", "2 h 5 min".
+// Formats a duration: "850 ms", "12 s", "3 min 20 s", "2 h 5 min".
 std::string format_duration(base::DurationMs duration_ms);
 
-// "catalogue  [########------------] 40 %  120/300  850/s  0.2 s left" without the newline.
+// Formats a progress bar, without a newline:
+// "catalogue  [########------------] 40 %  120/300  850/s  0.2 s left".
 std::string format_progress(const base::Progress& progress);
 
 }  // namespace bookstore::terminal

@@ -5,7 +5,7 @@
 namespace bookstore::terminal {
 namespace {
 
-TEST(Table, ColumnsAreAsWideAsTheirWidestCellInCharacters) {
+TEST(Table, ColumnWidthIsWidestCellInCodePoints) {
   EXPECT_EQ(format_table({"service", "state"}, {{{"payment"}, {"ready"}}, {{"é"}, {"restarting"}}},
                          false),
             "service  state\n"
@@ -13,14 +13,14 @@ TEST(Table, ColumnsAreAsWideAsTheirWidestCellInCharacters) {
             "é        restarting\n");
 }
 
-TEST(Table, ColoursAreThereOnlyWhenAskedForAndDoNotShiftColumns) {
+TEST(Table, ColoursAreOptionalAndKeepAlignment) {
   const std::string plain = format_table({"a", "b"}, {{{"x", Colour::kRed}, {"y"}}}, false);
   EXPECT_EQ(plain.find('\x1b'), std::string::npos);
   const std::string coloured = format_table({"a", "b"}, {{{"x", Colour::kRed}, {"y"}}}, true);
   EXPECT_NE(coloured.find("\x1b[31mx\x1b[0m  y\n"), std::string::npos);
 }
 
-TEST(Progress, ShowsRateAndTimeLeftUntilItIsDone) {
+TEST(Progress, ShowsRateAndRemainingTimeUntilDone) {
   const std::string half = format_progress({"catalogue", 150, 300, 1000});
   EXPECT_NE(half.find("[############------------]  50 %  150/300  150/s  1.0 s left"),
             std::string::npos)
@@ -31,7 +31,7 @@ TEST(Progress, ShowsRateAndTimeLeftUntilItIsDone) {
   EXPECT_NE(format_progress({"nothing", 0, 0, 0}).find("100 %"), std::string::npos);
 }
 
-TEST(Durations, UseTheUnitAPersonWould) {
+TEST(Durations, UnitMatchesMagnitude) {
   EXPECT_EQ(format_duration(850), "850 ms");
   EXPECT_EQ(format_duration(1'250), "1.2 s");
   EXPECT_EQ(format_duration(59'999), "59 s");

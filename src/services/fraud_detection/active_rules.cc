@@ -27,8 +27,8 @@ absl::Status RulesBook::reload() {
   if (rules != nullptr) rules_ = rules;
   if (shadow != nullptr) shadow_ = shadow;
   complaint_ = status.ok() ? std::string()
-                           : base::str(status.message()) + " (the rules " + rules_->version +
-                                 " stay in force)";
+                           : base::str(status.message()) + " (rule set " + rules_->version +
+                                 " remains active)";
   return status;
 }
 

@@ -12,37 +12,40 @@
 
 namespace bookstore::fraud_detection {
 
-// The rule sets in force: the one that decides and, if there is one, the shadow that is scored and
-// counted and decides nothing. Any thread.
+// Holds the active fraud rule set, which decides verdicts, and an optional shadow rule set, which
+// is evaluated only for metrics. Starts with the built-in rules; call reload() to load the files.
+// Thread-safe.
 class RulesBook {
  public:
   struct Config {
-    std::filesystem::path file;    // empty: the built-in rules
-    std::filesystem::path shadow;  // empty: no shadow
+    std::filesystem::path file;  // If empty, the built-in rules are used.
+    std::filesystem::path shadow;  // If empty, there is no shadow rule set.
   };
   explicit RulesBook(Config config);
 
-  // Reads both files; a bad one leaves its rules as they were and is the status.
+  // Reads both files. An invalid file leaves its previous rule set in place and does not affect the
+  // other file. Returns the first error.
   absl::Status reload();
 
   std::shared_ptr<const RuleSet> rules() const;
-  std::shared_ptr<const RuleSet> shadow() const;  // null: none
-  // Why the last reload left old rules in force; empty when it did not.
+  std::shared_ptr<const RuleSet> shadow() const;  // Null if there is no shadow rule set.
+  // Returns the error of the last reload, or an empty string if it succeeded.
   std::string complaint() const;
   const Config& config() const { return config_; }
 
  private:
   const Config config_;
-  mutable std::mutex mutex_;  // guards what follows
+  mutable std::mutex mutex_;  // Guards the members below.
   std::shared_ptr<const RuleSet> rules_;
   std::shared_ptr<const RuleSet> shadow_;
   std::string complaint_;
 };
 
-// Reads the files of a book again when they change on the disk.
+// Reloads an ActiveRules whenever one of its files changes on disk.
 class RulesWatch {
  public:
-  // `reloaded` hears how each reload went. Both outlive the watch.
+  // Calls `on_reload` with the result of each reload. `rules` and anything that `on_reload`
+  // references must outlive this object.
   RulesWatch(RulesBook& book, std::function<void(const absl::Status&)> reloaded);
 
  private:

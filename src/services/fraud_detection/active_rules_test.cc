@@ -19,7 +19,7 @@ std::string rules_text(const std::string& version) {
 class RulesBookTest : public ::testing::Test {
  protected:
   RulesBookTest() {
-    std::string folder = ::testing::TempDir() + "rules_book_XXXXXX";
+    std::string folder = ::testing::TempDir() + "active_rules_XXXXXX";
     folder_ = mkdtemp(folder.data());
   }
   ~RulesBookTest() override { std::filesystem::remove_all(folder_); }
@@ -29,7 +29,7 @@ class RulesBookTest : public ::testing::Test {
   std::filesystem::path folder_;
 };
 
-TEST_F(RulesBookTest, WithoutAFileTheBuiltInRulesDecideAndThereIsNoShadow) {
+TEST_F(RulesBookTest, UsesBuiltInRulesAndNoShadowWithoutFiles) {
   RulesBook book({});
   EXPECT_TRUE(book.reload().ok());
   EXPECT_EQ(book.rules()->version, built_in_rules().version);
@@ -37,7 +37,7 @@ TEST_F(RulesBookTest, WithoutAFileTheBuiltInRulesDecideAndThereIsNoShadow) {
   EXPECT_EQ(book.complaint(), "");
 }
 
-TEST_F(RulesBookTest, ABadFileKeepsTheOldRulesAndSaysSo) {
+TEST_F(RulesBookTest, InvalidFileKeepsPreviousRulesAndReportsError) {
   write("rules.json", rules_text("first"));
   write("shadow.json", rules_text("bold"));
   RulesBook book({folder_ / "rules.json", folder_ / "shadow.json"});
@@ -48,16 +48,16 @@ TEST_F(RulesBookTest, ABadFileKeepsTheOldRulesAndSaysSo) {
   write("shadow.json", rules_text("bolder"));
   EXPECT_FALSE(book.reload().ok());
   EXPECT_EQ(book.rules()->version, "first");
-  EXPECT_EQ(book.shadow()->version, "bolder") << "the other file is good";
+  EXPECT_EQ(book.shadow()->version, "bolder") << "the shadow file is valid";
   EXPECT_NE(book.complaint().find("rules.json"), std::string::npos) << book.complaint();
-  EXPECT_NE(book.complaint().find("first stay in force"), std::string::npos) << book.complaint();
+  EXPECT_NE(book.complaint().find("first remains active"), std::string::npos) << book.complaint();
   write("rules.json", rules_text("third"));
   ASSERT_TRUE(book.reload().ok());
   EXPECT_EQ(book.rules()->version, "third");
   EXPECT_EQ(book.complaint(), "");
 }
 
-TEST_F(RulesBookTest, AChangedFileIsReadAgainWhetherWrittenOrReplaced) {
+TEST_F(RulesBookTest, ReloadsFileAfterWriteOrRename) {
   write("rules.json", rules_text("first"));
   RulesBook book({folder_ / "rules.json", {}});
   ASSERT_TRUE(book.reload().ok());

@@ -4,7 +4,8 @@
 
 namespace bookstore::fraud_detection {
 
-// data/fraud_rules.json as it was when this was built.
+// Returns the contents of data/fraud_rules.json, embedded at build time. Parsed by
+// built_in_rules().
 std::string_view built_in_rules_text();
 
 }  // namespace bookstore::fraud_detection

@@ -5,7 +5,7 @@
 namespace bookstore::fraud_detection {
 namespace {
 
-// Of the subjects, those that are counted as partners of others.
+// The kinds of subject that have distinct counts, in the order of SubjectCounts::distinct.
 constexpr std::array<Subject, 3> kPartnerSubjects = {Subject::kCard, Subject::kEmail,
                                                      Subject::kAddress};
 constexpr size_t kEmailAt = static_cast<size_t>(Subject::kEmail);
@@ -20,7 +20,8 @@ void Counters::Partners::see(SubjectKey partner, base::WallMs at_ms) {
   } else if (seen_.size() < kPartnersMax) {
     seen_.push_back({partner, at_ms});
   } else {
-    // By time and then by key, so that the order of arrival does not matter.
+    // Evicts the oldest entry. Ties are broken by key, so that the result does not depend on the
+    // order of arrival.
     const auto oldest =
         std::min_element(seen_.begin(), seen_.end(), [](const Seen& a, const Seen& b) {
           return std::pair(a.at_ms, a.partner) < std::pair(b.at_ms, b.partner);
@@ -115,7 +116,7 @@ Counts Counters::look(const Attempt& attempt, base::WallMs now_ms) const {
     if (subject != kEmailAt || record->currency != attempt.currency) continue;
     const Intent* intent = intents_.find(attempt.intent);
     if (intent == nullptr || intent->declined || record->orders == 0) continue;
-    // Without this attempt itself.
+    // Excludes this attempt from the mean.
     counts.customer_orders = record->orders - 1;
     if (counts.customer_orders == 0) continue;
     counts.customer_mean_minor =

@@ -12,70 +12,80 @@
 
 namespace bookstore::fraud_detection {
 
-// Whose attempts are counted. Each is a 64-bit HMAC under the platform's key: a card number, an
-// e-mail, a billing address, a network (IPv4 /24, IPv6 /48) and who gets a gift are here under no
-// other name.
+// The kinds of entity that have velocity counters: card number, e-mail address, billing address,
+// client network (IPv4 /24, IPv6 /48) and gift recipient. A subject is identified only by a 64-bit
+// HMAC under the platform key (subject_keys.h), so the counters hold no personal data in clear.
 enum class Subject : uint8_t { kCard, kEmail, kAddress, kNetwork, kRecipient };
 inline constexpr size_t kSubjectCount = 5;
 inline constexpr std::array<std::string_view, kSubjectCount> kSubjectNames = {
     "card", "email", "address", "network", "recipient"};
 using SubjectKey = uint64_t;
-inline constexpr SubjectKey kNobody = 0;  // takes no part
+inline constexpr SubjectKey kNobody = 0;  // Key of an absent subject, which is not counted.
 
-// One shopper's one try to buy. `intent` stays the same for every repetition of one purchase, also
-// after its idempotency key was freed: an outage never counts against an honest shopper.
+// One purchase attempt. `intent` is the same for all retries of a purchase, even after its
+// idempotency key was released, so retries during an outage do not raise a shopper's counts.
 struct Attempt {
-  uint64_t intent = 0;  // HMAC; 0 is always new
-  uint64_t order = 0;   // HMAC of the order id, by which a decline is reported
+  uint64_t intent = 0;  // HMAC. Attempts with intent 0 are never deduplicated.
+  uint64_t order = 0;  // HMAC of the order id. Declines are reported by this key.
   base::WallMs at_ms = 0;
+  // Indexed by Subject.
   std::array<SubjectKey, kSubjectCount> keys{};
-  uint32_t currency = 0;  // ISO 4217 as three bytes
+  uint32_t currency = 0;  // The three ASCII letters of the ISO 4217 code.
   int64_t amount_minor = 0;
 };
 
-// What is known of one of the attempt's subjects, the attempt included.
+// Velocity counts of one subject of an attempt, including that attempt.
 struct SubjectCounts {
   WindowCounts attempts{};
   WindowCounts declines{};
-  // Different cards, e-mails and addresses seen with it, at most kPartnersMax of each.
+  // Distinct cards, e-mails and addresses seen with the subject, each capped at kLinkedMax.
   std::array<WindowCounts, 3> distinct{};
-  bool first_use = false;  // nothing older is remembered
+  bool first_use = false;  // True if this attempt is the subject's oldest on record.
 };
+// The counts from which the features of one attempt are computed.
 struct Counts {
+  // Indexed by Subject.
   std::array<SubjectCounts, kSubjectCount> of{};
-  // Of the e-mail's earlier attempts in this currency that were not declined.
+  // Number and mean amount of the e-mail's other attempts in this currency that were not declined.
   uint32_t customer_orders = 0;
   double customer_mean_minor = 0;
 };
 
-// The counters in memory: a pure fold of attempts and declines, in any order, each counted once.
-// So what is rebuilt from a store equals what was live. Memory is bounded: at the limit the subject
-// or intent unused for longest is forgotten, which lowers counts and never raises them. One thread
-// at a time.
+// In-memory velocity counters. Attempts and declines are deduplicated, and the counts do not depend
+// on the order of arrival as long as a decline follows its attempt. Counters rebuilt from History
+// therefore equal the live ones.
+//
+// Memory is bounded: at the limit, the least recently used subject or intent is evicted, which can
+// lower counts but never raises them. Not thread-safe.
 class Counters {
  public:
   struct Config {
-    size_t subjects_max = 50'000;  // of each kind; about 0.35 KB each
-    size_t intents_max = 200'000;  // about 0.2 KB each
+    size_t subjects_max = 50'000;  // Per kind of subject. About 0.35 KB each.
+    size_t intents_max = 200'000;  // About 0.2 KB each.
   };
   static constexpr size_t kPartnersMax = 16;
 
   explicit Counters(Config config);
 
-  // False when the intent was counted before; the order is then known by its new id as well.
+  // Counts an attempt. Returns false if its intent was already counted, in which case only the new
+  // order key is linked to that intent.
   bool record(const Attempt& attempt);
-  // False when the order is unknown or was counted as declined before.
+  // Counts a decline for every subject of the order's attempt. Returns false if the order is
+  // unknown or its intent was already counted as declined.
   bool decline(uint64_t order, base::WallMs at_ms);
-  // The attempt's intent, for whoever stores a decline; 0 when the order is unknown.
+  // Returns the intent of the order's attempt, or 0 if the order is unknown.
   uint64_t intent_of(uint64_t order) const;
+  // Returns the counts of the attempt's subjects for the sliding windows that end at `now_ms`.
   Counts look(const Attempt& attempt, base::WallMs now_ms) const;
 
   size_t subjects() const;
   size_t intents() const { return intents_.size(); }
+  // Returns the total number of subjects and intents evicted.
   uint64_t forgotten() const;
 
  private:
-  // The last few different partners of a subject, with when each was last seen.
+  // The most recent distinct subjects of one kind that appeared in an attempt with a given subject,
+  // such as the cards used with an e-mail, and when each was last seen.
   class Partners {
    public:
     void see(SubjectKey partner, base::WallMs at_ms);
@@ -86,15 +96,15 @@ class Counters {
       SubjectKey partner;
       base::WallMs at_ms;
     };
-    absl::InlinedVector<Seen, 1> seen_;  // at most kPartnersMax; most subjects have one
+    absl::InlinedVector<Seen, 1> seen_;  // At most kLinkedMax. Most subjects have one.
   };
   struct Record {
     WindowCounter attempts;
-    std::unique_ptr<WindowCounter> declines;  // most subjects have none
+    std::unique_ptr<WindowCounter> declines;  // Allocated on first use; most subjects have none.
     std::array<Partners, 3> partners;
     base::WallMs first_ms = 0;
     uint64_t first_intent = 0;
-    // Of an e-mail: what was bought in the currency that came first.
+    // E-mail subjects only: totals of the orders in the first currency seen.
     uint32_t currency = 0;
     uint32_t orders = 0;
     int64_t amount_minor = 0;
@@ -108,7 +118,7 @@ class Counters {
 
   std::array<std::unique_ptr<Recent<Record>>, kSubjectCount> records_;
   Recent<Intent> intents_;
-  Recent<uint64_t> orders_;  // order → intent
+  Recent<uint64_t> orders_;  // Maps an order key to its intent.
 };
 
 }  // namespace bookstore::fraud_detection

@@ -13,7 +13,7 @@ constexpr base::WallMs kNow = 1'790'000'000'000 / (24 * kHourMs) * (24 * kHourMs
 constexpr size_t kCard = static_cast<size_t>(Subject::kCard);
 constexpr size_t kEmail = static_cast<size_t>(Subject::kEmail);
 constexpr size_t kNetwork = static_cast<size_t>(Subject::kNetwork);
-constexpr size_t kCards = 0;  // of SubjectCounts::distinct
+constexpr size_t kCards = 0;  // Index into SubjectCounts::distinct.
 constexpr size_t kEmails = 1;
 constexpr size_t kHour = static_cast<size_t>(Window::k1h);
 constexpr size_t kDay = static_cast<size_t>(Window::k24h);
@@ -27,7 +27,7 @@ Attempt attempt(uint64_t intent, uint64_t card = 10, uint64_t email = 20) {
           .amount_minor = 1'000};
 }
 
-TEST(Counters, CountTheAttemptItself) {
+TEST(Counters, CountsIncludeCurrentAttempt) {
   Counters counters({});
   EXPECT_TRUE(counters.record(attempt(1)));
   const Counts counts = counters.look(attempt(1), kNow);
@@ -39,8 +39,8 @@ TEST(Counters, CountTheAttemptItself) {
   }
 }
 
-// An outage makes an honest shopper ask again, under the same key, with new orders.
-TEST(Counters, ARepetitionOfOneIntentIsOneAttempt) {
+// During an outage a shopper retries with the same idempotency key, and each retry is a new order.
+TEST(Counters, RetriesOfOneIntentCountOnce) {
   Counters counters({});
   for (uint64_t round = 0; round < 50; ++round) {
     Attempt again = attempt(1);
@@ -51,12 +51,12 @@ TEST(Counters, ARepetitionOfOneIntentIsOneAttempt) {
   const Counts counts = counters.look(attempt(1), kNow);
   EXPECT_EQ(counts.of[kCard].attempts[kHour], 1u);
   EXPECT_TRUE(counts.of[kCard].first_use);
-  EXPECT_TRUE(counters.decline(1'049, kNow)) << "its newest order is known";
-  EXPECT_FALSE(counters.decline(1'000, kNow)) << "and it is one decline, whichever order says so";
+  EXPECT_TRUE(counters.decline(1'049, kNow)) << "the newest order is linked to the intent";
+  EXPECT_FALSE(counters.decline(1'000, kNow)) << "an intent is declined at most once";
   EXPECT_EQ(counters.look(attempt(1), kNow).of[kCard].declines[kHour], 1u);
 }
 
-TEST(Counters, DifferentPartnersAreCountedInEveryWindow) {
+TEST(Counters, CountsDistinctLinkedSubjectsPerWindow) {
   Counters counters({});
   for (uint64_t card = 1; card <= 5; ++card) {
     Attempt one = attempt(card, 100 + card);
@@ -70,20 +70,20 @@ TEST(Counters, DifferentPartnersAreCountedInEveryWindow) {
             (WindowCounts{0, 0, 0, 0, 5}));
 }
 
-TEST(Counters, ADeclineCountsAgainstEverybodyWhoTookPart) {
+TEST(Counters, DeclineCountsForEverySubjectOfAttempt) {
   Counters counters({});
   counters.record(attempt(1, 101));
   counters.record(attempt(2, 102));
   EXPECT_TRUE(counters.decline(1'001, kNow));
-  EXPECT_FALSE(counters.decline(1'001, kNow)) << "told again";
-  EXPECT_FALSE(counters.decline(9'999, kNow)) << "never heard of";
+  EXPECT_FALSE(counters.decline(1'001, kNow)) << "duplicate report";
+  EXPECT_FALSE(counters.decline(9'999, kNow)) << "unknown order";
   const Counts second = counters.look(attempt(2, 102), kNow);
   EXPECT_EQ(second.of[kCard].declines[kHour], 0u);
   EXPECT_EQ(second.of[kEmail].declines[kHour], 1u);
   EXPECT_EQ(second.of[kNetwork].declines[kHour], 1u);
 }
 
-TEST(Counters, ACustomersMeanIsThatOfItsEarlierOrders) {
+TEST(Counters, CustomerMeanExcludesCurrentAndDeclinedOrders) {
   Counters counters({});
   for (uint64_t intent = 1; intent <= 4; ++intent) {
     Attempt one = attempt(intent);
@@ -98,7 +98,7 @@ TEST(Counters, ACustomersMeanIsThatOfItsEarlierOrders) {
   EXPECT_DOUBLE_EQ(counters.look(attempt(4), kNow).customer_mean_minor, 1'500);
 }
 
-TEST(Counters, NobodyTakesNoPart) {
+TEST(Counters, AbsentSubjectsAreNotCounted) {
   Counters counters({});
   for (uint64_t intent = 1; intent <= 9; ++intent) {
     counters.record({.intent = intent, .at_ms = kNow});
@@ -107,7 +107,7 @@ TEST(Counters, NobodyTakesNoPart) {
   EXPECT_EQ(counters.intents(), 9u);
 }
 
-TEST(Counters, AtTheLimitTheLongestUnusedIsForgotten) {
+TEST(Counters, EvictsLeastRecentlyUsedSubjectAtLimit) {
   Counters counters({.subjects_max = 100, .intents_max = 1'000});
   uint64_t intent = 0;
   const auto see = [&](uint64_t card) {
@@ -115,25 +115,25 @@ TEST(Counters, AtTheLimitTheLongestUnusedIsForgotten) {
     return counters.look({.intent = intent, .keys = {card, 0, 0, 0}}, kNow).of[kCard];
   };
   for (uint64_t card = 1; card <= 100; ++card) see(card);
-  see(1);  // the most recent now
+  see(1);  // Makes card 1 the most recently used.
   for (uint64_t card = 101; card <= 199; ++card) see(card);
   EXPECT_EQ(counters.subjects(), 100u);
   EXPECT_EQ(counters.forgotten(), 99u);
   EXPECT_EQ(see(1).attempts[kHour], 3u);
   EXPECT_EQ(see(2).attempts[kHour], 1u)
-      << "was forgotten, which lowers a count and never raises it";
+      << "card 2 was evicted, so its count restarts";
 }
 
-TEST(Counters, AMillionPartnersTakeNoMoreRoomThanSixteen) {
+TEST(Counters, DistinctCountIsCappedAtSixteen) {
   Counters counters({.subjects_max = 10, .intents_max = 10});
   for (uint64_t card = 1; card <= 10'000; ++card) counters.record(attempt(card, card));
   EXPECT_EQ(counters.look(attempt(10'000, 10'000), kNow).of[kEmail].distinct[kCards][kDay],
             Counters::kPartnersMax);
 }
 
-// What is read back after a restart arrives in another order than what happened, and more than
-// once.
-TEST(Counters, AreAFoldWhoseOrderDoesNotMatter) {
+// After a restart, attempts are loaded in a different order than they happened, and some are loaded
+// more than once.
+TEST(Counters, CountsAreIndependentOfArrivalOrder) {
   for (uint64_t seed = 0; seed < 30; ++seed) {
     base::SeededRandom random(seed);
     std::vector<Attempt> attempts;

@@ -9,7 +9,7 @@ namespace bookstore::fraud_detection {
 namespace {
 
 struct DomesticRange {
-  uint32_t from;  // six digits
+  uint32_t from;  // Inclusive range of six-digit IINs.
   uint32_t to;
   std::string_view country;
 };

@@ -3,16 +3,16 @@
 #include <optional>
 #include <string_view>
 
-// Small tables of facts that lead from something an order shows to a country.
+// Static lookup tables for the country features of features.h. Thread-safe.
 namespace bookstore::fraud_detection {
 
-// The country that alone issues cards with these first six digits; empty for all others. The ranges
-// are those of transaction_verification's IIN table for schemes of one country (Mir, Troy, Elo,
-// Hipercard, Hiper, Verve, Naranja).
+// Returns the issuing country (ISO 3166-1 alpha-2) for a six-digit IIN of a domestic card scheme
+// (Mir, Troy, Elo, Hipercard, Hiper, Verve, Naranja), or an empty string for any other input. The
+// ranges come from the IIN table of transaction_verification.
 std::string_view country_of_card(std::string_view bin);
 
-// Standard time of a country that has one offset from UTC everywhere; empty for the others and for
-// unknown codes. Made by tools/make_utc_offsets.py from the IANA time zone database.
+// Returns the standard UTC offset of a country, or nullopt if the country has several offsets or is
+// unknown. tools/make_utc_offsets.py generates the table from the IANA time zone database.
 std::optional<int> utc_offset_minutes(std::string_view country);
 
 }  // namespace bookstore::fraud_detection

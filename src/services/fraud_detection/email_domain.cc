@@ -6,8 +6,8 @@
 namespace bookstore::fraud_detection {
 namespace {
 
-// The best-known services of throw-away mailboxes, sorted. Small on purpose: the long lists of the
-// web change daily and belong to a feed, not to a program.
+// The best-known disposable e-mail providers, sorted. The list is deliberately short: complete
+// lists change daily and should come from a data feed.
 constexpr auto kDisposable = std::to_array<std::string_view>({
     "10minutemail.com",
     "10minutemail.net",
@@ -64,7 +64,7 @@ constexpr auto kDisposable = std::to_array<std::string_view>({
 });
 static_assert(std::is_sorted(kDisposable.begin(), kDisposable.end()));
 
-// The largest services of free mailboxes.
+// The largest free webmail providers.
 constexpr auto kFreeMail = std::to_array<std::string_view>({
     "aol.com",        "free.fr",   "gmail.com",   "gmx.at",      "gmx.ch",     "gmx.com",
     "gmx.de",         "gmx.net",   "hotmail.com", "hotmail.de",  "hotmail.fr", "icloud.com",
@@ -74,8 +74,7 @@ constexpr auto kFreeMail = std::to_array<std::string_view>({
     "yahoo.de",       "yandex.ru", "163.com",
 });
 
-// Country codes that say nothing about where their users live, sorted; "eu" and "uk" are handled
-// where they are needed.
+// Two-letter TLDs that do not indicate the user's country, sorted.
 constexpr auto kGenericCodes = std::to_array<std::string_view>(
     {"ac", "ag", "ai", "am", "as", "bz", "cc", "cd", "cf", "co", "cx", "dj", "eu", "fm",
      "ga", "gd", "gg", "gl", "gq", "gs", "im", "io", "je", "la", "li", "ly", "me", "ml",

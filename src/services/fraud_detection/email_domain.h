@@ -5,20 +5,22 @@
 
 namespace bookstore::fraud_detection {
 
+// Classification of e-mail domains, for the e-mail features of features.h. The functions in this
+// file are thread-safe.
 enum class DomainClass {
   kOrdinary,
-  kFree,        // a mailbox that anybody gets without a name, and most people have
-  kDisposable,  // a mailbox for ten minutes that anybody may read
+  kFree,  // A free webmail provider. Anonymous, but used by most shoppers.
+  kDisposable,  // A provider of temporary, often public, mailboxes.
 };
 
-// What stands after the last '@', in small ASCII letters; empty when there is none.
+// Returns the text after the last '@' in ASCII lower case, or an empty string if there is no '@'.
 std::string email_domain(std::string_view email);
 
-// A listed domain, or anything below one.
+// Classifies a lower-case domain. Subdomains of a disposable domain are also disposable.
 DomainClass classify_domain(std::string_view domain);
 
-// The country whose people use the domain's ending, as ISO 3166-1; empty for generic endings and
-// for country codes that the world uses as generic ones (.io, .co, .me).
+// Returns the ISO 3166-1 alpha-2 code for the domain's country-code TLD. Returns an empty string
+// for generic TLDs and for ccTLDs that are used worldwide (.io, .co, .me).
 std::string country_of_domain(std::string_view domain);
 
 }  // namespace bookstore::fraud_detection

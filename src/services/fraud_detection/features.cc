@@ -34,7 +34,7 @@ constexpr std::array<std::string_view, kPlainFeatureCount> kPlainNames = {
     "network_declined_share",
 };
 
-// First six digits whose cards are reported: the test range that the large payment providers
+// IINs treated as reported cards. The only entry is the test range that large payment providers
 // document as "always fraudulent" (4100000000000019).
 constexpr auto kReportedBins = std::to_array<std::string_view>({"410000"});
 
@@ -66,7 +66,8 @@ constexpr auto kCurrencyHomes = std::to_array<CurrencyHome>({
     {"TRY", "TR"},
 });
 
-// False where we do not know: the dollar is paid with everywhere.
+// Returns true if `currency` is not the currency of `country`. Returns false for unlisted
+// currencies, including the US dollar, which is used worldwide.
 bool foreign_currency(std::string_view currency, std::string_view country) {
   if (currency == "EUR") {
     return !country.empty() &&
@@ -88,8 +89,9 @@ uint32_t in(const WindowCounts& counts, Window window) {
   return counts[static_cast<size_t>(window)];
 }
 
-// Offices, campuses and mobile operators have thousands of shoppers behind one address, and so has
-// a proxy that nobody told us of: they are busy every day. Who tries stolen cards comes at once.
+// Returns the network's attempts in the last hour relative to its usual hourly rate. Offices,
+// campuses, mobile carriers and unconfigured proxies put thousands of shoppers behind one IP
+// address, but they are busy every day. Card testing appears as a sudden burst.
 double network_surge(const SubjectCounts& network) {
   constexpr double kHoursBefore = 6 * 24;
   const uint32_t week = in(network.attempts, Window::k7d), day = in(network.attempts, Window::k24h);

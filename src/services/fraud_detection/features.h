@@ -12,65 +12,72 @@
 
 namespace bookstore::fraud_detection {
 
-// What is known of an order when it is scored.
+// The order attributes from which features are computed. A feature is a number that rules
+// (scorer.h) compare with a threshold. The string views do not own their data. The functions in
+// this file are thread-safe.
 struct Order {
   std::string_view email;
-  std::string_view country;                // of the billing address, ISO 3166-1
-  std::string_view shipping_country = {};  // of a gift; else empty
-  std::string_view currency;               // ISO 4217, two decimals
+  std::string_view country;  // Billing country, ISO 3166-1 alpha-2.
+  std::string_view shipping_country = {};  // Empty unless the order is a gift.
+  std::string_view currency;  // ISO 4217. Assumed to have two decimals.
   int64_t amount_minor = 0;
-  uint32_t quantity_max = 0;  // of one title
-  uint32_t items = 0;         // of all titles
+  uint32_t quantity_max = 0;  // Largest quantity of any one title.
+  uint32_t items = 0;  // Total quantity of all titles.
   bool express = false;
-  std::string_view card_bin;    // the first six digits
-  std::string_view ip_country;  // of the client's network; empty: unknown
+  std::string_view card_bin;  // First six digits of the card number (IIN).
+  std::string_view ip_country;  // Country of the client's IP address. Empty if unknown.
   base::WallMs at_ms = 0;
 };
 
-// Each is a number; yes is 1. Rules name them by text.
+// The features other than the raw velocity counts. Boolean features are 0 or 1. Rules refer to a
+// feature by its name (feature_name()).
 enum class Feature : size_t {
-  kAmount,  // in units of the currency
+  kAmount,  // In major currency units.
   kQuantityMax,
   kItems,
   kExpress,
   kDisposableEmail,
   kFreeEmail,
-  kEmailCountryDiffers,  // these three: from the billing address's
+  kEmailCountryDiffers,  // This and the next two compare with the billing country.
   kCardCountryDiffers,
   kIpCountryDiffers,
   kForeignCurrency,
   kReportedCard,
   kCardFirstUse,
   kAddressFirstUse,
-  kNight,           // 0:00 to 4:59 where the billing address is; 0 where we do not know the time
-  kAmountOverMean,  // times the customer's mean, of at least three earlier orders; else 0
-  kGift,            // goes to another address
+  kNight,  // 0:00 to 4:59 in the billing country. 0 if its UTC offset is unknown.
+  kAmountOverMean,  // Amount divided by the customer's mean. 0 below three earlier orders.
+  kGift,  // The order has a separate shipping address.
   kShippingCountryDiffers,
-  kNetworkSurge,          // attempts of this hour, times those of an hour of the week before
-  kNetworkDeclinedShare,  // of the attempts of this hour, 0 to 1; 0 below three declines
+  // Attempts in the last hour, divided by the hourly mean of the six days before the last 24 hours
+  // (at least 1).
+  kNetworkSurge,
+  kNetworkDeclinedShare,  // Declined fraction of the last hour's attempts. 0 below three declines.
   kCount
 };
 inline constexpr size_t kPlainFeatureCount = static_cast<size_t>(Feature::kCount);
 
-// After them, per subject and window: attempts, declines, and different cards, e-mails, addresses:
-// "card_attempts_10min", "network_declines_1h", "email_cards_7d".
+// The velocity features follow the plain ones, one per subject, count and window, for example
+// "card_attempts_10min", "network_declines_1h" and "email_cards_7d". The last three counts are
+// distinct counts.
 inline constexpr std::array<std::string_view, 5> kCountNames = {"attempts", "declines", "cards",
                                                                 "emails", "addresses"};
 inline constexpr size_t kFeatureCount =
     kPlainFeatureCount + kSubjectCount * kCountNames.size() * kWindowCount;
 using Features = std::array<double, kFeatureCount>;
 
-// Empty when there is no such feature.
+// Returns the index into Features for a feature name, or nullopt if there is no such feature.
 std::optional<size_t> feature_index(std::string_view name);
 std::string feature_name(size_t index);
 constexpr size_t index_of(Feature feature) {
   return static_cast<size_t>(feature);
 }
 
+// Computes the feature vector of an order from its attributes and its velocity counts.
 Features features_of(const Order& order, const Counts& counts);
 
-// True for the numbers that payment providers publish for tests, by their first six digits: many
-// people use the same one, so how often it is seen says nothing.
+// Returns true if `bin` is the IIN of a test card number published by payment providers. Many
+// people use the same test numbers, so their velocity is not a fraud signal.
 bool public_test_card(std::string_view bin);
 
 }  // namespace bookstore::fraud_detection

@@ -15,7 +15,7 @@ double value(const Order& order, std::string_view feature, const Counts& counts 
   return features_of(order, counts)[feature_index(feature).value()];
 }
 
-TEST(Features, EveryOneHasANameOfItsOwn) {
+TEST(Features, NamesAreUniqueAndRoundTrip) {
   std::set<std::string> names;
   for (size_t index = 0; index < kFeatureCount; ++index) {
     EXPECT_EQ(feature_index(feature_name(index)), index);
@@ -27,7 +27,7 @@ TEST(Features, EveryOneHasANameOfItsOwn) {
   EXPECT_EQ(feature_index(""), std::nullopt);
 }
 
-TEST(Features, CountsAreFoundByTheirNames) {
+TEST(Features, VelocityFeaturesAreFoundByName) {
   Counts counts;
   counts.of[static_cast<size_t>(Subject::kNetwork)].attempts = {0, 1, 2, 3, 4};
   counts.of[static_cast<size_t>(Subject::kEmail)].declines = {0, 5, 6, 7, 8};
@@ -39,7 +39,7 @@ TEST(Features, CountsAreFoundByTheirNames) {
   EXPECT_EQ(value(ordinary_order(), "address_emails_24h", counts), 0);
 }
 
-TEST(Features, TellCountriesApart) {
+TEST(Features, DetectsCountryAndCurrencyMismatches) {
   Order order = ordinary_order();
   order.email = "ana@example.com.br";
   EXPECT_EQ(value(order, "email_country_differs"), 1);
@@ -57,10 +57,10 @@ TEST(Features, TellCountriesApart) {
   order.ip_country = "FR";
   EXPECT_EQ(value(order, "ip_country_differs"), 1);
   order.ip_country = "";
-  EXPECT_EQ(value(order, "ip_country_differs"), 0) << "nobody knows";
+  EXPECT_EQ(value(order, "ip_country_differs"), 0) << "the IP country is unknown";
 }
 
-TEST(Features, AGiftMayGoAbroad) {
+TEST(Features, DetectsGiftAndForeignShippingCountry) {
   Order order = ordinary_order();
   EXPECT_EQ(value(order, "gift"), 0);
   order.shipping_country = "DE";
@@ -70,16 +70,16 @@ TEST(Features, AGiftMayGoAbroad) {
   EXPECT_EQ(value(order, "shipping_country_differs"), 1);
 }
 
-TEST(Features, ANetworkThatIsBusyEveryDayHasNoSurge) {
+TEST(Features, ConstantlyBusyNetworkHasNoSurge) {
   Counts counts;
   SubjectCounts& network = counts.of[static_cast<size_t>(Subject::kNetwork)];
   network.attempts = {20, 40, 50, 50, 50};
-  EXPECT_EQ(value(ordinary_order(), "network_surge", counts), 50) << "nobody came before today";
+  EXPECT_EQ(value(ordinary_order(), "network_surge", counts), 50) << "no attempts before today";
   network.attempts = {20, 40, 50, 600, 600 + 50 * 6 * 24};
   EXPECT_EQ(value(ordinary_order(), "network_surge", counts), 1);
 }
 
-TEST(Features, AFewDeclinesAreNoShare) {
+TEST(Features, DeclinedShareIsZeroBelowThreeDeclines) {
   Counts counts;
   SubjectCounts& network = counts.of[static_cast<size_t>(Subject::kNetwork)];
   network.attempts = {0, 4, 4, 4, 4};
@@ -89,7 +89,7 @@ TEST(Features, AFewDeclinesAreNoShare) {
   EXPECT_EQ(value(ordinary_order(), "network_declined_share", counts), 0.75);
 }
 
-TEST(Features, TheHourIsThatOfTheBillingAddress) {
+TEST(Features, NightUsesTimeOfBillingCountry) {
   Order order = ordinary_order();
   order.at_ms = base::wall_from_civil({2026, 11, 22, 20, 30, 0});
   EXPECT_EQ(value(order, "night"), 0) << "half past nine in Berlin";
@@ -98,10 +98,10 @@ TEST(Features, TheHourIsThatOfTheBillingAddress) {
   order.at_ms -= kHourMs;
   EXPECT_EQ(value(order, "night"), 1);
   order.country = "US";
-  EXPECT_EQ(value(order, "night"), 0) << "several times at once";
+  EXPECT_EQ(value(order, "night"), 0) << "the country has several time zones";
 }
 
-TEST(Features, AnAmountIsComparedWithThreeEarlierOrdersOrMore) {
+TEST(Features, AmountOverMeanNeedsThreeEarlierOrders) {
   Counts counts;
   counts.customer_orders = 2;
   counts.customer_mean_minor = 428;
@@ -110,7 +110,7 @@ TEST(Features, AnAmountIsComparedWithThreeEarlierOrdersOrMore) {
   EXPECT_DOUBLE_EQ(value(ordinary_order(), "amount_over_mean", counts), 10);
 }
 
-TEST(CountryTables, DomesticSchemesHaveTheirCountry) {
+TEST(CountryTables, LooksUpDomesticIinsAndUtcOffsets) {
   EXPECT_EQ(country_of_card("220012"), "RU");
   EXPECT_EQ(country_of_card("979201"), "TR");
   EXPECT_EQ(country_of_card("650052"), "TR");
@@ -125,7 +125,7 @@ TEST(CountryTables, DomesticSchemesHaveTheirCountry) {
   EXPECT_EQ(utc_offset_minutes(""), std::nullopt);
 }
 
-TEST(EmailDomain, IsFoundAndClassified) {
+TEST(EmailDomain, ExtractsAndClassifiesDomains) {
   EXPECT_EQ(email_domain("Ada@Example.COM"), "example.com");
   EXPECT_EQ(email_domain("nobody"), "");
   EXPECT_EQ(classify_domain("mailinator.com"), DomainClass::kDisposable);

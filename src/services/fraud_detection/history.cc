@@ -29,14 +29,15 @@ constexpr postgres::Statement kPage{
 constexpr postgres::Statement kSnapshot{
     "SELECT pg_snapshot_xmin(now) AS oldest, pg_snapshot_xmax(now) AS next"
     " FROM pg_current_snapshot() AS now"};
-// A restored copy of a database has rows of transactions that are yet to come.
+// Selects rows by the id of the transaction that last wrote them. The upper bound excludes rows of
+// a restored database, whose transaction ids can lie in the future.
 constexpr postgres::Statement kNews{
     "SELECT intent, order_key, at_ms, card, email, address, network, recipient, currency,"
     " amount_minor, declined_at_ms, written_in AS mark FROM fraud.attempt"
     " WHERE (written_in, intent) > ($1::xid8, $2)"
     " AND written_in < pg_snapshot_xmax(pg_current_snapshot())"
     " ORDER BY written_in, intent LIMIT $3"};
-// A repeated intent is one attempt; only its order is new.
+// A retry of an intent is the same attempt, so only its order key is updated.
 constexpr postgres::Statement kInsert{
     "INSERT INTO fraud.attempt (intent, order_key, at_ms, card, email, address, network,"
     " recipient, currency, amount_minor) SELECT * FROM unnest($1::bigint[], $2::bigint[],"
@@ -53,11 +54,11 @@ constexpr postgres::Statement kSweep{
     "SELECT ctid FROM fraud.attempt WHERE at_ms < $1 ORDER BY at_ms LIMIT $2))"};
 
 postgres::OutageLog& outages() {
-  static auto& log = *new postgres::OutageLog("attempts_not_stored", "attempts_stored_again");
+  static auto& log = *new postgres::OutageLog("attempt_write_failed", "attempt_write_resumed");
   return log;
 }
 
-// The database has no unsigned integers; the bits are the same.
+// Converts a key to bigint, keeping its bits. PostgreSQL has no unsigned integers.
 int64_t stored(uint64_t key) {
   return static_cast<int64_t>(key);
 }
@@ -116,7 +117,7 @@ void History::enqueue(Item item) {
   }
   if (dropped > 0) {
     telemetry::Throttle("attempts_dropped", "", kDroppedEveryMs)
-        .log(telemetry::Level::kWarning, {{"waiting", std::to_string(config_.queue_max)},
+        .log(telemetry::Level::kWarning, {{"queued", std::to_string(config_.queue_max)},
                                           {"dropped", std::to_string(dropped)}});
   }
   if (wake) wake_.notify_one();
@@ -157,7 +158,7 @@ void History::run() {
     if (is_loaded_ && now_ms >= sweep_at_ms) {
       sweep_at_ms = now_ms + kSweepEveryMs;
       const absl::Status status = sweep();
-      if (!status.ok()) note(status, "forgetting old ones");
+      if (!status.ok()) note(status, "deleting expired attempts");
     }
     if (is_loaded_ && until_news_ms() == 0) share();
     std::vector<Item> batch;
@@ -171,7 +172,7 @@ void History::run() {
 
 void History::read_back() {
   const absl::Status status = load();
-  note(status, "reading back");
+  note(status, "loading");
   if (!status.ok()) return;
   {
     const std::lock_guard lock(mutex_);
@@ -190,10 +191,11 @@ void History::share() {
   news_at_ms_ = pool_.clock().steady_ms() + config_.share_every_ms;
   const std::lock_guard lock(mutex_);
   if (!status.ok()) ++counters_.failures;
-  no_news_reason_ = status.ok() ? "" : "what others counted: " + base::str(status.message());
+  no_news_reason_ = status.ok() ? "" : "polling the attempts of other instances: " + base::str(status.message());
 }
 
-// Waits for the first, then a moment for others. False: this ends.
+// Waits for the first item, then up to `flush_ms` for more, and moves them into `batch`, which
+// stays empty on a timeout. Returns false if the thread should exit.
 bool History::next_batch(std::vector<Item>& batch) {
   const auto at_most = [this](base::DurationMs wait_ms) {
     return std::chrono::milliseconds(std::min(wait_ms, until_news_ms()));
@@ -214,8 +216,8 @@ bool History::next_batch(std::vector<Item>& batch) {
   return true;
 }
 
-// What could not be written goes back to the front, as far as there is room, for another try.
-// False: this ends.
+// Updates the queue after a write. A failed batch returns to the front of the queue, as far as it
+// fits, and is retried after a delay. Returns false if the thread should exit.
 bool History::settle(std::vector<Item> batch, bool written) {
   std::unique_lock lock(mutex_);
   writing_ = false;
@@ -244,10 +246,11 @@ absl::Status History::load() {
                                pool_.query(kCheckKey, {config_.key_check}, deadline()));
     if (rows[0].raw("value") != config_.key_check) {
       if (!std::exchange(told_wrong_key_, true)) wrong_key_();
-      return absl::FailedPreconditionError("this database was made with another platform key");
+      return absl::FailedPreconditionError("the database was created with a different platform key");
     }
   }
-  // Before the first page: what is written while they are read is news.
+  // Takes the snapshot before the first page, so that the first poll finds the rows that were
+  // written during the load.
   BOOKSTORE_ASSIGN_OR_RETURN(const auto now, pool_.query(kSnapshot, {}, deadline()));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto oldest,
                              pool_.query(kOldest, {config_.rebuild_max}, deadline()));
@@ -258,7 +261,8 @@ absl::Status History::load() {
   return absl::OkStatus();
 }
 
-// Our own, too: each is counted once.
+// Reads the rows written since the watermark. These include this instance's own rows, which the
+// counters deduplicate.
 absl::Status History::read_news() {
   const auto deadline = base::Deadline::after(pool_.clock(), kDatabaseMs);
   BOOKSTORE_ASSIGN_OR_RETURN(const auto now, pool_.query(kSnapshot, {}, deadline));
@@ -267,7 +271,7 @@ absl::Status History::read_news() {
   return absl::OkStatus();
 }
 
-// Those behind (mark, intent).
+// Reads all rows after the keyset cursor (mark, intent) and passes them to the callback in pages.
 absl::Status History::read_pages(const postgres::Statement& next_page, int64_t mark, int64_t intent,
                                  uint64_t Counters::*count) {
   for (;;) {

@@ -17,32 +17,37 @@
 
 namespace bookstore::fraud_detection {
 
-// The attempts behind the counters, in PostgreSQL: read back once after a start, then written
-// through in batches with synchronous_commit off. Where others write there too, what they have
-// written is read again and again, so that the counters of all are the same a moment later. Nobody
-// waits for it: while the database is away attempts queue, and beyond the limit the oldest are
-// dropped and counted (the counters in memory have them, a restart would not). Owns its thread; any
-// thread may call.
+// Persists the attempts of the velocity counters in the PostgreSQL table fraud.attempt. Loads them
+// once at startup, then writes new ones in batches with synchronous_commit off. If several
+// instances share the table, it also polls for their rows, so that all counters converge.
+//
+// record() and decline() never block on the database. While it is unavailable, items are queued;
+// beyond `queue_max` the oldest are dropped and counted. Dropped items remain in the in-memory
+// counters until a restart.
+//
+// Owns a background thread. Thread-safe.
 class History {
  public:
   struct Config {
-    base::DurationMs flush_ms = 200;  // how long an attempt waits for others
+    base::DurationMs flush_ms = 200;  // Maximum time to wait for a batch to fill.
     size_t batch_max = 512;
     size_t queue_max = 20'000;
-    // There are others: as often what is queued is written and what is new is read. 0: there are
-    // not.
+    // Interval at which queued items are written and the rows of other instances are polled. 0
+    // disables polling.
     base::DurationMs share_every_ms = 0;
     base::DurationMs retention_ms = int64_t{30} * 24 * kHourMs;
-    int64_t rebuild_max = 500'000;  // the newest; about two seconds
-    std::string key_check;          // crypto::key_check_value: with another platform key all would
-                                    // be counted under other names
+    // Loads at most this many of the newest attempts at startup, which takes about two seconds.
+    int64_t rebuild_max = 500'000;
+    // crypto::key_check_value of the platform key. Stored subject keys are only valid under that
+    // key. Empty skips the check.
+    std::string key_check;
   };
   struct Declined {
     uint64_t intent = 0;
     base::WallMs at_ms = 0;
   };
-  // What was stored, in pages, oldest first; later what anybody has written, ourselves too. On the
-  // history's thread.
+  // A page of stored attempts, passed to the callback on the background thread. The initial load
+  // delivers the oldest first. Later polls deliver the rows of all instances, including this one.
   struct Page {
     std::vector<Attempt> attempts;
     std::vector<std::pair<uint64_t, base::WallMs>> declined_orders;
@@ -53,19 +58,22 @@ class History {
     size_t queued = 0;
   };
 
-  // `wrong_key` is told, once, that the database belongs to another platform key.
+  // Starts the background thread. `on_wrong_key` is called at most once, if the database was
+  // created with a different platform key. `pool` must outlive this object.
   History(postgres::Pool& pool, Config config, Loaded loaded, std::function<void()> wrong_key);
-  ~History();  // writes what is queued if the database is there
+  ~History();  // Flushes the queue if the database is available.
   History(const History&) = delete;
   History& operator=(const History&) = delete;
 
+  // These queue an attempt or a decline for writing. Items with intent 0 are ignored.
   void record(const Attempt& attempt);
   void decline(Declined declined);
 
-  // Empty: all that was stored was read, and the last write went well, as did the last look at what
-  // others have written.
+  // Returns why the history is degraded. Returns an empty string if the initial load has finished
+  // and the last write and the last poll succeeded.
   std::string reason() const;
-  // True once all that is stored was read and all that is queued is written.
+  // Blocks until the initial load has finished and all queued items are written. Returns false if
+  // the deadline passes first.
   bool wait_settled(base::Deadline deadline);
   Counters counters() const;
 
@@ -94,18 +102,18 @@ class History {
   const Config config_;
   const Loaded loaded_;
   const std::function<void()> wrong_key_;
-  mutable std::mutex mutex_;  // guards what follows
+  mutable std::mutex mutex_;  // Guards the members below.
   std::condition_variable wake_;
   std::condition_variable settled_;
   std::deque<Item> queue_;
-  bool is_loaded_ = false;  // changed by the thread alone, which also reads it without the lock
+  bool is_loaded_ = false;  // Written only by the background thread, which may read it unlocked.
   bool writing_ = false;
   bool stopping_ = false;
-  // Three of the history's thread.
+  // The next three members are used only by the background thread.
   bool told_wrong_key_ = false;
   Unread unread_;
-  base::SteadyMs news_at_ms_ = 0;  // when others' are read next
-  std::string reason_ = "the counters' history is not read yet";
+  base::SteadyMs news_at_ms_ = 0;  // Time of the next poll.
+  std::string reason_ = "the attempt history is not loaded yet";
   std::string no_news_reason_;
   Counters counters_;
   std::thread thread_;

@@ -1,4 +1,4 @@
-// The history on a real PostgreSQL: what is read back after a restart is what was counted.
+// Tests History against a real PostgreSQL server.
 #include "fraud_detection/history.h"
 
 #include <gmock/gmock.h>
@@ -26,7 +26,7 @@ class HistoryTest : public ::testing::Test {
     database_ = std::make_unique<TestDatabase>();
   }
 
-  // A process: its counters and its history.
+  // The counters and history of one service instance.
   struct Process {
     Process(postgres::Pool& pool, History::Config config)
         : history(
@@ -53,7 +53,7 @@ class HistoryTest : public ::testing::Test {
       return counters.look(attempt, now_ms);
     }
 
-    std::mutex mutex;  // guards counters
+    std::mutex mutex;  // Guards `counters`.
     Counters counters{{}};
     std::promise<void> wrong_key;
     History history;
@@ -61,7 +61,7 @@ class HistoryTest : public ::testing::Test {
   std::unique_ptr<Process> start(History::Config config = {}) {
     return std::make_unique<Process>(database_->pool(), std::move(config));
   }
-  // Whether the process soon knows of so many tries, and refusals, of card 9.
+  // Returns true if the counts of card 9 reach the given values before the deadline.
   bool counts_within(Process& process, uint32_t attempts, uint32_t declines) {
     const base::Deadline deadline = database_->deadline();
     while (!deadline.passed(database_->clock())) {
@@ -76,7 +76,7 @@ class HistoryTest : public ::testing::Test {
     return {.intent = intent,
             .order = 1'000 + intent,
             .at_ms = now_ms_ - static_cast<base::WallMs>(intent),
-            .keys = {card, ~uint64_t{0} - 7, 30, 40, 50},  // beyond what a signed integer holds
+            .keys = {card, ~uint64_t{0} - 7, 30, 40, 50},  // The second key exceeds INT64_MAX.
             .currency = 0x455552,
             .amount_minor = 1'000};
   }
@@ -85,7 +85,7 @@ class HistoryTest : public ::testing::Test {
   base::WallMs now_ms_ = base::SystemClock().wall_ms();
 };
 
-TEST_F(HistoryTest, AfterARestartTheCountersAreWhatTheyWere) {
+TEST_F(HistoryTest, RestartRestoresCounters) {
   auto first = start({.flush_ms = 5});
   ASSERT_TRUE(first->history.wait_settled(database_->deadline()));
   EXPECT_EQ(first->history.reason(), "");
@@ -112,7 +112,7 @@ TEST_F(HistoryTest, AfterARestartTheCountersAreWhatTheyWere) {
   EXPECT_FALSE(second->counters.record(attempt(1, 2))) << "the intent was counted before";
 }
 
-TEST_F(HistoryTest, WhatIsQueuedIsWrittenBeforeTheEnd) {
+TEST_F(HistoryTest, DestructorFlushesQueue) {
   auto first = start({.flush_ms = 60'000});
   ASSERT_TRUE(first->history.wait_settled(database_->deadline()));
   first->attempt(attempt(1, 1));
@@ -122,7 +122,7 @@ TEST_F(HistoryTest, WhatIsQueuedIsWrittenBeforeTheEnd) {
   EXPECT_EQ(second->history.counters().loaded, 1u);
 }
 
-TEST_F(HistoryTest, OnlyTheNewestAreReadBackAndOldOnesAreSwept) {
+TEST_F(HistoryTest, LoadsOnlyNewestAttemptsAndDeletesExpiredOnes) {
   auto first = start({.flush_ms = 5});
   ASSERT_TRUE(first->history.wait_settled(database_->deadline()));
   for (uint64_t intent = 1; intent <= 50; ++intent) first->attempt(attempt(intent, intent));
@@ -134,7 +134,7 @@ TEST_F(HistoryTest, OnlyTheNewestAreReadBackAndOldOnesAreSwept) {
   EXPECT_TRUE(second->look(attempt(1, 1), now_ms_).of[0].attempts[1] == 1);
   EXPECT_TRUE(second->look(attempt(50, 50), now_ms_).of[0].attempts[1] == 0);
   second.reset();
-  // Nothing is younger than no time at all.
+  // With a negative retention, every row has expired.
   auto third = start({.retention_ms = -1'000});
   ASSERT_TRUE(third->history.wait_settled(database_->deadline()));
   third.reset();
@@ -144,12 +144,12 @@ TEST_F(HistoryTest, OnlyTheNewestAreReadBackAndOldOnesAreSwept) {
   EXPECT_EQ((*rows)[0].int64("n"), 0);
 }
 
-TEST_F(HistoryTest, WhatOneCountsTheOthersSoonCountToo) {
+TEST_F(HistoryTest, CountersOfSeveralInstancesConverge) {
   auto first = start({.share_every_ms = 5});
   auto second = start({.share_every_ms = 5});
   ASSERT_TRUE(first->history.wait_settled(database_->deadline()));
   ASSERT_TRUE(second->history.wait_settled(database_->deadline()));
-  // Thirty tries with one card, each at one or the other; one order is begun anew at the other.
+  // Thirty attempts with one card alternate between the instances. One is then recorded again.
   for (uint64_t intent = 1; intent <= 30; ++intent)
     (intent % 2 == 0 ? first : second)->attempt(attempt(intent, 9));
   second->attempt(attempt(2, 9));
@@ -162,8 +162,8 @@ TEST_F(HistoryTest, WhatOneCountsTheOthersSoonCountToo) {
   EXPECT_EQ(first->history.reason(), "");
 }
 
-// An index that is being made, an import: PostgreSQL's oldest transaction runs on and on.
-TEST_F(HistoryTest, NobodyElsesLongTransactionHoldsTheNewsUp) {
+// An index build or an import can keep PostgreSQL's oldest transaction open for a long time.
+TEST_F(HistoryTest, UnrelatedLongTransactionDoesNotDelayPolling) {
   auto connection =
       postgres::Connection::open(database_->conninfo(), database_->clock(), database_->deadline());
   ASSERT_TRUE(connection.ok()) << connection.status();
@@ -181,7 +181,7 @@ TEST_F(HistoryTest, NobodyElsesLongTransactionHoldsTheNewsUp) {
   }
 }
 
-TEST_F(HistoryTest, ADatabaseOfAnotherPlatformKeyIsRefused) {
+TEST_F(HistoryTest, RejectsDatabaseOfDifferentPlatformKey) {
   auto first = start({.key_check = "ours"});
   ASSERT_TRUE(first->history.wait_settled(database_->deadline()));
   first.reset();
@@ -192,22 +192,22 @@ TEST_F(HistoryTest, ADatabaseOfAnotherPlatformKeyIsRefused) {
   EXPECT_NE(second->history.reason(), "");
 }
 
-TEST_F(HistoryTest, WhileTheDatabaseIsAwayItIsToldOnceAndThenWhenAllIsStored) {
+TEST_F(HistoryTest, LogsOutageOnceAndThenRecovery) {
   auto process = start({.flush_ms = 5});
   ASSERT_TRUE(process->history.wait_settled(database_->deadline()));
-  const telemetry::CapturedLog log;  // a test before may have ended in an outage
+  const telemetry::CapturedLog log;  // An earlier test may have ended during an outage.
   database_->let_in(false);
   process->attempt(attempt(1, 1));
-  while (log.of("attempts_not_stored").empty()) std::this_thread::yield();
+  while (log.of("attempt_write_failed").empty()) std::this_thread::yield();
   database_->let_in(true);
   ASSERT_TRUE(process->history.wait_settled(database_->deadline()));
   process.reset();
-  EXPECT_THAT(log.of("attempts_not_stored"),
+  EXPECT_THAT(log.of("attempt_write_failed"),
               ElementsAre(HasSubstr("error=\"UNAVAILABLE: writing: ")));
-  EXPECT_THAT(log.of("attempts_stored_again"), ElementsAre(HasSubstr(" down_ms=")));
+  EXPECT_THAT(log.of("attempt_write_resumed"), ElementsAre(HasSubstr(" down_ms=")));
 }
 
-TEST(History, WithoutADatabaseNobodyWaitsAndTheOldestAreDroppedAndCounted) {
+TEST(History, DropsOldestItemsWithoutBlockingWhenDatabaseIsDown) {
   const telemetry::CapturedLog log;
   const base::SystemClock clock;
   postgres::Pool pool({"host=/nowhere", 1}, clock);
@@ -220,7 +220,7 @@ TEST(History, WithoutADatabaseNobodyWaitsAndTheOldestAreDroppedAndCounted) {
   EXPECT_EQ(counters.queued, 100u);
   EXPECT_EQ(counters.dropped, 900u);
   EXPECT_NE(history.reason(), "");
-  EXPECT_THAT(log.of("attempts_dropped"), ElementsAre("attempts_dropped waiting=100 dropped=1"));
+  EXPECT_THAT(log.of("attempts_dropped"), ElementsAre("attempts_dropped queued=100 dropped=1"));
 }
 
 }  // namespace

@@ -10,7 +10,7 @@
 namespace bookstore::fraud_detection {
 namespace {
 
-// "16777216" or "2001:200::".
+// Parses one bound of a range, such as "16777216" or "2001:200::".
 std::optional<base::IpAddress> parse_end(std::string_view text) {
   uint32_t number = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
@@ -46,9 +46,9 @@ absl::Status IpCountries::add_file(const std::filesystem::path& file) {
         second == text.npos ? std::nullopt : parse_end(text.substr(first + 1, second - first - 1));
     if (!from || !to || *to < *from || text.size() != second + 3) {
       return absl::InvalidArgumentError(
-          absl::StrCat(file.string(), ":", number, ": FROM,TO,CC belongs here"));
+          absl::StrCat(file.string(), ":", number, ": expected FROM,TO,CC"));
     }
-    if (text[second + 1] == '?') continue;  // nobody knows
+    if (text[second + 1] == '?') continue;  // "??" marks an unknown country.
     ranges_.push_back({*from, *to, {text[second + 1], text[second + 2]}});
   }
   return absl::OkStatus();

@@ -11,19 +11,20 @@
 
 namespace bookstore::fraud_detection {
 
-// Which country a network address belongs to. Read from the files of Debian's package tor-geoipdb
-// (/usr/share/tor/geoip, geoip6; CC BY-SA 4.0, made from the IPFire location database), or any
-// other in their form: lines "FROM,TO,CC", FROM and TO as a number (IPv4) or an address (IPv6),
-// sorted,
-// '#' for comments. Immutable: any thread.
+// IP geolocation table for the `ip_country_differs` feature. Reads the files of Debian's
+// tor-geoipdb package (/usr/share/tor/geoip and geoip6; CC BY-SA 4.0, derived from the IPFire
+// location database) or others in that format. Each line is "FROM,TO,CC", where FROM and TO are
+// integers (IPv4) or addresses (IPv6). Lines that start with '#' are comments. Immutable and
+// thread-safe.
 class IpCountries {
  public:
-  // Knows nothing.
+  // Creates an empty table.
   IpCountries() = default;
-  // InvalidArgument names file and line.
+  // Loads the files. Returns InvalidArgument, with the file name and line number, if a file is
+  // unreadable or malformed.
   static absl::StatusOr<IpCountries> read(const std::vector<std::filesystem::path>& files);
 
-  // Empty when nobody says.
+  // Returns the two-letter country code, or an empty string if no range contains the address.
   std::string_view country_of(const base::IpAddress& address) const;
   size_t size() const { return ranges_.size(); }
 
@@ -35,7 +36,7 @@ class IpCountries {
   };
   absl::Status add_file(const std::filesystem::path& file);
 
-  std::vector<Range> ranges_;  // sorted, without overlap
+  std::vector<Range> ranges_;  // Sorted. Assumed not to overlap.
 };
 
 }  // namespace bookstore::fraud_detection

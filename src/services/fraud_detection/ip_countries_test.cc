@@ -21,7 +21,7 @@ class IpCountriesTest : public ::testing::Test {
   }
 };
 
-TEST_F(IpCountriesTest, AnAddressBelongsToTheRangeThatHoldsIt) {
+TEST_F(IpCountriesTest, FindsCountryOfContainingRange) {
   const auto countries =
       IpCountries::read({file("4",
                               "# comment\n16777216,16777471,AU\n16777472,16778239,??\n"
@@ -31,7 +31,7 @@ TEST_F(IpCountriesTest, AnAddressBelongsToTheRangeThatHoldsIt) {
   EXPECT_EQ(countries->size(), 3u);
   EXPECT_EQ(country_of(*countries, "1.0.0.0"), "AU");
   EXPECT_EQ(country_of(*countries, "1.0.0.255"), "AU");
-  EXPECT_EQ(country_of(*countries, "1.0.1.0"), "") << "nobody knows";
+  EXPECT_EQ(country_of(*countries, "1.0.1.0"), "") << "the range has no country";
   EXPECT_EQ(country_of(*countries, "203.0.113.9"), "NZ");
   EXPECT_EQ(country_of(*countries, "::ffff:203.0.113.9"), "NZ");
   EXPECT_EQ(country_of(*countries, "203.0.114.0"), "");
@@ -40,12 +40,12 @@ TEST_F(IpCountriesTest, AnAddressBelongsToTheRangeThatHoldsIt) {
   EXPECT_EQ(country_of(*countries, "::1"), "");
 }
 
-TEST_F(IpCountriesTest, ABadLineIsNamed) {
+TEST_F(IpCountriesTest, MalformedLineIsReportedWithLineNumber) {
   for (const char* line : {"1,2", "1,2,", "1,2,D", "1,2,DEU", "2,1,DE", "x,2,DE", "1,,DE"}) {
     const auto read =
         IpCountries::read({file("bad", "16777216,16777471,AU\n" + std::string(line))});
     EXPECT_EQ(read.status().code(), absl::StatusCode::kInvalidArgument) << line;
-    EXPECT_NE(read.status().message().find("bad:2: FROM,TO,CC"), absl::string_view::npos) << line;
+    EXPECT_NE(read.status().message().find("bad:2: expected FROM,TO,CC"), absl::string_view::npos) << line;
   }
   EXPECT_FALSE(IpCountries::read({"/nowhere/geoip"}).ok());
   EXPECT_EQ(country_of(IpCountries(), "1.0.0.0"), "");

@@ -10,21 +10,23 @@
 
 namespace bookstore::fraud_detection {
 
-// A map of bounded size that forgets what was used longest ago. One thread at a time.
+// A fixed-capacity map with least-recently-used eviction, which bounds the memory of the velocity
+// counters. Not thread-safe.
 //
-// All its room is taken at once and touched as it fills, and a new key takes the place of the one
-// that is forgotten: nothing is allocated for either. Small pieces that live for minutes would lie
-// between those of calls that live for moments, and hold whole pages of them.
+// All storage is reserved up front and a new key reuses the slot of the evicted one, so neither
+// insertion nor eviction allocates. Small long-lived allocations would otherwise be interleaved
+// with short-lived per-request ones and fragment the heap.
 template <class Value>
 class Recent {
  public:
   explicit Recent(size_t capacity) : capacity_(capacity) {
     BOOKSTORE_CHECK(capacity > 0 && capacity < kNone, capacity);
     items_.reserve(capacity);
-    index_.reserve(capacity + 1);  // a new key is there before the oldest goes
+    index_.reserve(capacity + 1);  // A new key is inserted before the oldest is evicted.
   }
 
-  // The value of the key, made if need be, and now the most recent. Valid until the next use().
+  // Returns the value for `key`, default-constructed if the key is new, and marks it as most
+  // recently used. Sets `*is_new` if given. The reference is valid until the next call.
   Value& use(uint64_t key, bool* is_new = nullptr) {
     const auto [found, inserted] = index_.try_emplace(key, kNone);
     if (is_new != nullptr) *is_new = inserted;
@@ -36,7 +38,7 @@ class Recent {
     link_first(found->second);
     return items_[found->second].value;
   }
-  // Null when unknown; its age does not change.
+  // Returns null if the key is absent. Does not change the eviction order.
   Value* find(uint64_t key) {
     const auto found = index_.find(key);
     return found == index_.end() ? nullptr : &items_[found->second].value;
@@ -50,10 +52,10 @@ class Recent {
   struct Item {
     uint64_t key;
     Value value;
-    uint32_t newer = kNone, older = kNone;  // places
+    uint32_t newer = kNone, older = kNone;  // Slot indices of the neighbours in the LRU list.
   };
 
-  // A free one, or that of the oldest key, which is forgotten. In no list.
+  // Returns an unlinked slot for `key`. Evicts the least recently used key if the map is full.
   uint32_t place_for(uint64_t key) {
     if (items_.size() < capacity_) {
       items_.push_back({key, Value()});
@@ -79,7 +81,7 @@ class Recent {
   }
 
   const size_t capacity_;
-  std::vector<Item> items_;  // a key keeps its place until it is forgotten
+  std::vector<Item> items_;  // A key keeps its slot until it is evicted.
   absl::flat_hash_map<uint64_t, uint32_t> index_;
   uint32_t newest_ = kNone;
   uint32_t oldest_ = kNone;

@@ -11,11 +11,12 @@
 namespace bookstore::fraud_detection {
 namespace {
 
-// Few keys and little room, so that most uses forget something. The oracle is a list by age.
-RC_GTEST_PROP(Recent, KnowsTheKeysThatWereUsedLastAndNoOthers, ()) {
+// Uses few keys and a small capacity, so that most insertions evict. The model is a list in LRU
+// order.
+RC_GTEST_PROP(LruMap, KeepsExactlyTheMostRecentlyUsedKeys, ()) {
   const auto capacity = *rc::gen::inRange<size_t>(1, 6);
   Recent<std::string> recent(capacity);
-  std::vector<std::pair<uint64_t, std::string>> expected;  // oldest first
+  std::vector<std::pair<uint64_t, std::string>> expected;  // Oldest first.
   uint64_t forgotten = 0;
   for (const uint64_t key : *rc::gen::container<std::vector<uint64_t>>(rc::gen::inRange(0, 9))) {
     const auto known = std::find_if(expected.begin(), expected.end(),

@@ -6,10 +6,10 @@
 namespace bookstore::fraud_detection {
 namespace {
 
-// Of Debian's package tor-geoipdb.
+// Files of Debian's tor-geoipdb package.
 constexpr const char* kInstalled[] = {"/usr/share/tor/geoip", "/usr/share/tor/geoip6"};
 
-// What somebody tries at one instance the others know within twice that (docs/adr/0045).
+// An attempt at one instance reaches the others within twice this interval (docs/adr/0045).
 constexpr base::DurationMs kShareEveryMs = 100;
 
 }  // namespace
@@ -17,20 +17,20 @@ constexpr base::DurationMs kShareEveryMs = 100;
 void Options::declare(process::Process& process) {
   using process::Process;
   process.option("database", &database, "PostgreSQL URL", Process::Required::kYes);
-  process.option("key-file", &key_file, "The platform's key; made if there is none",
+  process.option("key-file", &key_file, "Platform key file; created if missing",
                  Process::Required::kYes);
   process.option("fraud-rules", &rules,
-                 "A rules file like data/fraud_rules.json; read again when it changes");
+                 "Rules file in the format of data/fraud_rules.json; reloaded when it changes");
   process.option("fraud-shadow-rules", &shadow_rules,
-                 "A second one that is scored and counted and decides nothing");
+                 "Second rules file, evaluated for metrics only; does not affect verdicts");
   process.option("ip-countries", &ip_countries,
-                 "Files of networks and countries, separated by commas (default: those of the "
-                 "package tor-geoipdb)");
+                 "Comma-separated IP geolocation files (default: those of the "
+                 "tor-geoipdb package)");
   process.flag("shared-counters", &shared_counters,
-               "There are several such processes: each soon counts what the others do");
+               "Share velocity counters with other instances through the database");
   process.option("subjects-max", &subjects_max,
-                 "Cards, e-mails, addresses and networks counted, of each kind", 100, 10'000'000);
-  process.option("intents-max", &intents_max, "Attempts that a repetition is told from", 100,
+                 "Maximum cards, e-mails, addresses, networks and recipients tracked, per kind", 100, 10'000'000);
+  process.option("intents-max", &intents_max, "Maximum purchase intents kept to deduplicate retries", 100,
                  100'000'000);
 }
 

@@ -11,17 +11,18 @@
 
 namespace bookstore::fraud_detection {
 
-// What an operator may say to this process.
+// Command-line options of the fraud detection service.
 struct Options {
   std::string database;
   std::string key_file;
-  std::string rules;         // a file; empty: the built-in ones
-  std::string shadow_rules;  // a file; empty: none
-  std::string ip_countries;  // files, separated by commas; empty: Debian's, where installed
+  std::string rules;  // Rules file. If empty, the built-in rules are used.
+  std::string shadow_rules;  // Shadow rules file. Optional.
+  std::string ip_countries;  // Comma-separated files. If empty, those of tor-geoipdb, if installed.
   bool shared_counters = false;
   int64_t subjects_max = 50'000;
   int64_t intents_max = 200'000;
 
+  // Registers the options with `process`, which fills in the fields when it parses the arguments.
   void declare(process::Process& process);
   std::vector<std::filesystem::path> ip_country_files() const;
   Counters::Config counters() const;

@@ -8,19 +8,22 @@
 
 namespace bookstore::fraud_detection {
 
-// From which transaction on there may be attempts that were not read yet. PostgreSQL numbers
-// transactions as they begin, and they end in any order, so a number behind which nothing is
-// missing is that of the oldest that still runs. Somebody's index may take an hour; what writes
-// attempts does not, and nobody reads an hour of them again and again. Pure.
+// Tracks the lowest PostgreSQL transaction id that may have written attempts which History has not
+// read yet. Transactions commit in any order, so the safe watermark is the oldest running
+// transaction. An unrelated one, such as an index build, can run for an hour, and every poll would
+// then re-read an hour of attempts. Writers of attempts finish within kWriteTimeMaxMs, so the
+// watermark also advances past all transactions that are older than that. Does no I/O. Not
+// thread-safe.
 class Unread {
  public:
-  // Longer than a transaction that writes attempts can take.
+  // Upper bound on the duration of a transaction that writes attempts.
   static constexpr base::DurationMs kWritingMaxMs = 10'000;
 
+  // Returns the transaction id from which the next poll must read.
   int64_t from() const { return from_; }
 
-  // All before `next` that was visible is read. At that time `oldest` was the oldest transaction
-  // that ran, and `next` had not begun.
+  // Records a completed read of all visible rows. `oldest` and `next` are xmin and xmax of the
+  // snapshot taken before it: the oldest running transaction and the first that had not started.
   void on_read(int64_t oldest, int64_t next, base::SteadyMs now_ms) {
     reads_.push_back({now_ms, next});
     while (reads_.front().at_ms <= now_ms - kWritingMaxMs) {
@@ -35,8 +38,8 @@ class Unread {
     base::SteadyMs at_ms;
     int64_t next;
   };
-  std::deque<Read> reads_;  // those of the last kWritingMaxMs
-  int64_t ended_ = 0;       // whatever wrote attempts before it has ended
+  std::deque<Read> reads_;  // The reads of the last kWriteTimeMaxMs.
+  int64_t ended_ = 0;  // All writers of attempts with a lower transaction id have ended.
   int64_t from_ = 0;
 };
 

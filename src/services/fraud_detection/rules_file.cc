@@ -26,11 +26,11 @@ std::string text_of(std::string_view key) {
   return std::string(key);
 }
 
-// The members of one object: each must be read, none may be left.
+// Reads the required fields of one JSON object and detects unknown ones.
 class Members {
  public:
   static absl::StatusOr<Members> of(const json::Value& value, std::string pointer) {
-    if (!value.is_object()) return wrong(pointer, "an object belongs here");
+    if (!value.is_object()) return wrong(pointer, "must be an object");
     return Members(value.get_object(), std::move(pointer));
   }
 
@@ -42,14 +42,14 @@ class Members {
   }
   absl::StatusOr<double> number(const std::string& name, double above, double below) {
     BOOKSTORE_ASSIGN_OR_RETURN(const json::Value* value, get(name));
-    if (!value->is_number()) return wrong(at(name), "a number belongs here");
+    if (!value->is_number()) return wrong(at(name), "must be a number");
     const double number = value->to_number<double>();
     if (!(number > above && number < below)) {
       return wrong(at(name), absl::StrCat("must be above ", above, " and below ", below));
     }
     return number;
   }
-  // Small letters, digits, '_' and '-'.
+  // Reads an identifier of lower-case letters, digits, '_', '-' and '.'.
   absl::StatusOr<std::string> name(const std::string& member) {
     BOOKSTORE_ASSIGN_OR_RETURN(const json::Value* value, get(member));
     const std::string text =
@@ -59,12 +59,12 @@ class Members {
                         return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '_' ||
                                c == '-' || c == '.';
                       });
-    if (!good) return wrong(at(member), "1 to 48 of a-z, 0-9, '_', '-' and '.' belong here");
+    if (!good) return wrong(at(member), "must be 1 to 48 characters from a-z, 0-9, '_', '-' and '.'");
     return text;
   }
   absl::Status nothing_else(const std::string& known) const {
     if (read_ == object_->size()) return absl::OkStatus();
-    return wrong(pointer_, "has a member besides " + known);
+    return wrong(pointer_, "has an unknown field; the allowed fields are " + known);
   }
   std::string at(const std::string& name) const { return pointer_ + "/" + name; }
 
@@ -79,19 +79,19 @@ class Members {
 
 absl::StatusOr<std::vector<Condition>> read_when(const json::Value& value,
                                                  const std::string& pointer) {
-  if (!value.is_object()) return wrong(pointer, "an object of features belongs here");
+  if (!value.is_object()) return wrong(pointer, "must be an object that maps features to thresholds");
   const json::Object& features = value.get_object();
   if (features.empty() || features.size() > kConditionsMax) {
-    return wrong(pointer, "one to eight features belong here");
+    return wrong(pointer, "must have 1 to 8 features");
   }
   std::vector<Condition> when;
   for (const auto& member : features) {
     const std::string name = text_of({member.key().data(), member.key().size()});
     const auto feature = feature_index(name);
-    if (!feature) return wrong(pointer + "/" + name, "there is no such feature");
-    if (!member.value().is_number()) return wrong(pointer + "/" + name, "a number belongs here");
+    if (!feature) return wrong(pointer + "/" + name, "unknown feature");
+    if (!member.value().is_number()) return wrong(pointer + "/" + name, "must be a number");
     const double at_least = member.value().to_number<double>();
-    // At zero a rule would hold for everybody.
+    // A threshold of zero would match every order.
     if (!(at_least > 0)) return wrong(pointer + "/" + name, "must be above 0");
     when.push_back({*feature, at_least});
   }
@@ -124,7 +124,7 @@ absl::StatusOr<RuleSet> parse_rules(std::string_view text) {
   }
   BOOKSTORE_ASSIGN_OR_RETURN(const json::Value* rules, members.get("rules"));
   if (!rules->is_array() || rules->get_array().empty() || rules->get_array().size() > kRulesMax) {
-    return wrong("/rules", "a list of 1 to 500 rules belongs here");
+    return wrong("/rules", "must be an array of 1 to 500 rules");
   }
   BOOKSTORE_RETURN_IF_ERROR(members.nothing_else("version, review_from, reject_from and rules"));
   for (const json::Value& value : rules->get_array()) {

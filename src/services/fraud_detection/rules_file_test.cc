@@ -12,7 +12,7 @@ constexpr std::string_view kGood =
     R"({"version":"v1","review_from":0.4,"reject_from":0.7,
         "rules":[{"code":"much","when":{"amount":10,"express":1},"weight":0.3}]})";
 
-TEST(RulesFile, IsReadAsItIsWritten) {
+TEST(RulesFile, ParsesValidFile) {
   const auto rules = parse_rules(kGood);
   ASSERT_TRUE(rules.ok()) << rules.status();
   EXPECT_EQ(rules->version, "v1");
@@ -31,25 +31,25 @@ struct Bad {
   const char* error;
 };
 
-TEST(RulesFile, TheFirstThingThatIsWrongIsNamed) {
+TEST(RulesFile, ReportsFirstErrorWithJsonPointer) {
   constexpr Bad kBad[] = {
       {"\"v1\"", "1", "/version: "},
       {"\"v1\"", "\"V 1\"", "/version: "},
       {"0.4", "0.8", "/review_from: must not be above"},
       {"0.4", "-0.1", "/review_from: must be above 0 and below 1"},
       {"0.7", "1.5", "/reject_from: must be above 0 and below 1"},
-      {"0.7", "\"0.7\"", "/reject_from: a number belongs here"},
+      {"0.7", "\"0.7\"", "/reject_from: must be a number"},
       {"\"rules\"", "\"rulez\"", "/rules: is missing"},
-      {"\"version\"", "\"colour\":1,\"version\"", "/: has a member besides"},
+      {"\"version\"", "\"colour\":1,\"version\"", "/: has an unknown field"},
       {"\"much\"", "\"\"", "/rules/0/code: "},
-      {"\"amount\"", "\"amounts\"", "/rules/0/when/amounts: there is no such feature"},
+      {"\"amount\"", "\"amounts\"", "/rules/0/when/amounts: unknown feature"},
       {":10", ":0", "/rules/0/when/amount: must be above 0"},
-      {":10", ":\"10\"", "/rules/0/when/amount: a number belongs here"},
-      {"{\"amount\":10,\"express\":1}", "{}", "/rules/0/when: one to eight"},
+      {":10", ":\"10\"", "/rules/0/when/amount: must be a number"},
+      {"{\"amount\":10,\"express\":1}", "{}", "/rules/0/when: must have 1 to 8"},
       {"0.3", "1", "/rules/0/weight: must be above 0 and below 1"},
       {",\"weight\":0.3", "", "/rules/0/weight: is missing"},
-      {"\"weight\"", "\"note\":1,\"weight\"", "/rules/0: has a member besides"},
-      {"[{", "[3,{", "/rules/0: an object belongs here"},
+      {"\"weight\"", "\"note\":1,\"weight\"", "/rules/0: has an unknown field"},
+      {"[{", "[3,{", "/rules/0: must be an object"},
   };
   for (const Bad& bad : kBad) {
     std::string text(kGood);
@@ -66,7 +66,7 @@ TEST(RulesFile, TheFirstThingThatIsWrongIsNamed) {
   EXPECT_FALSE(read_rules("/nowhere/rules.json").ok());
 }
 
-// The built-in rules, and what they are for.
+// The remaining tests cover the built-in rules.
 
 Counts once() {
   Counts counts;
@@ -86,12 +86,12 @@ SubjectCounts& of(Counts& counts, Subject subject) {
   return counts.of[static_cast<size_t>(subject)];
 }
 
-TEST(BuiltInRules, AnOrdinaryOrderHasNothingAgainstIt) {
+TEST(BuiltInRules, OrdinaryOrderScoresZero) {
   EXPECT_EQ(judge(ordinary_order()).value, 0);
   EXPECT_EQ(judge(ordinary_order(), Counts{}).value, 0);
 }
 
-TEST(BuiltInRules, NinetyNineCopiesByExpressForAThrowAwayMailboxAreRejected) {
+TEST(BuiltInRules, RejectsBulkExpressOrderWithDisposableEmail) {
   for (const int64_t price_minor : {499, 1'099, 2'599, 9'999}) {
     Order order = ordinary_order();
     order.email = "x@mailinator.com";
@@ -106,18 +106,18 @@ TEST(BuiltInRules, NinetyNineCopiesByExpressForAThrowAwayMailboxAreRejected) {
   }
 }
 
-TEST(BuiltInRules, ALargeOrderAloneIsAGoodCustomer) {
+TEST(BuiltInRules, ApprovesLargeOrderWithoutOtherSignals) {
   Order order = ordinary_order();
   order.email = "ada@gmail.com";
   order.quantity_max = 99;
   order.items = 9'900;
   order.amount_minor = 100'000'000;
   order.express = true;
-  order.at_ms = base::wall_from_civil({2026, 11, 22, 1, 0, 0});  // at night
+  order.at_ms = base::wall_from_civil({2026, 11, 22, 1, 0, 0});  // At night.
   EXPECT_EQ(judge(order).verdict, Verdict::kApprove) << judge(order).value;
 }
 
-TEST(BuiltInRules, AThrowAwayMailboxWithLittleToGainIsApprovedAndWithMoreReviewed) {
+TEST(BuiltInRules, DisposableEmailIsReviewedOnlyAtHighAmount) {
   Order order = ordinary_order();
   order.email = "x@yopmail.com";
   EXPECT_EQ(judge(order).verdict, Verdict::kApprove);
@@ -125,13 +125,13 @@ TEST(BuiltInRules, AThrowAwayMailboxWithLittleToGainIsApprovedAndWithMoreReviewe
   EXPECT_EQ(judge(order).verdict, Verdict::kReview);
 }
 
-TEST(BuiltInRules, AReportedCardIsRejected) {
+TEST(BuiltInRules, RejectsReportedCard) {
   Order order = ordinary_order();
   order.card_bin = "410000";
   EXPECT_EQ(judge(order).verdict, Verdict::kReject);
 }
 
-TEST(BuiltInRules, CardTestingIsReviewedAndThenRejected) {
+TEST(BuiltInRules, CardTestingIsReviewedThenRejected) {
   Counts counts = once();
   SubjectCounts& network = of(counts, Subject::kNetwork);
   network.attempts.fill(8);
@@ -145,16 +145,16 @@ TEST(BuiltInRules, CardTestingIsReviewedAndThenRejected) {
   counts = once();
   of(counts, Subject::kNetwork).attempts.fill(16);
   of(counts, Subject::kNetwork).distinct[0].fill(16);
-  EXPECT_EQ(judge(ordinary_order(), counts).verdict, Verdict::kReject) << "faster than people type";
+  EXPECT_EQ(judge(ordinary_order(), counts).verdict, Verdict::kReject) << "16 cards in a minute";
   counts = once();
   of(counts, Subject::kEmail).distinct[0].fill(3);
-  EXPECT_EQ(judge(ordinary_order(), counts).verdict, Verdict::kApprove) << "a family";
+  EXPECT_EQ(judge(ordinary_order(), counts).verdict, Verdict::kApprove) << "a family may use three cards";
   of(counts, Subject::kEmail).declines.fill(4);
   EXPECT_EQ(judge(ordinary_order(), counts).verdict, Verdict::kReview);
 }
 
-// Whatever else is ordinary about them.
-TEST(BuiltInRules, WhoSharesADoorOrANetworkIsAStranger) {
+// Many unrelated shoppers share an address, a network or a recipient.
+TEST(BuiltInRules, ApprovesOrderFromBusyAddressAndNetwork) {
   Counts counts = once();
   for (const Subject shared : {Subject::kAddress, Subject::kNetwork, Subject::kRecipient}) {
     SubjectCounts& crowd = of(counts, shared);
@@ -162,7 +162,7 @@ TEST(BuiltInRules, WhoSharesADoorOrANetworkIsAStranger) {
     for (WindowCounts& different : crowd.distinct) different.fill(Counters::kPartnersMax);
     crowd.first_use = false;
   }
-  // Banks refuse one card in ten.
+  // One card in ten is declined, which is a normal rate.
   of(counts, Subject::kNetwork).declines = {1, 10, 60, 200, 1'500};
   of(counts, Subject::kAddress).declines = {1, 10, 60, 200, 1'500};
   Order order = ordinary_order();
@@ -170,10 +170,10 @@ TEST(BuiltInRules, WhoSharesADoorOrANetworkIsAStranger) {
   order.email = "rui@gmail.com";
   EXPECT_EQ(judge(order, counts).verdict, Verdict::kApprove) << judge(order, counts).value;
   of(counts, Subject::kNetwork).attempts = {16, 100, 600, 2'000, 2'000 + 100 * 6 * 24};
-  EXPECT_EQ(judge(order, counts).verdict, Verdict::kApprove) << "it is busy every day";
+  EXPECT_EQ(judge(order, counts).verdict, Verdict::kApprove) << "the network is busy every day";
 }
 
-TEST(BuiltInRules, AWeddingIsNoDropAddressUntilCardsAreDeclined) {
+TEST(BuiltInRules, ManyCardsForOneRecipientAreReviewedOnlyAfterDeclines) {
   Counts counts = once();
   SubjectCounts& couple = of(counts, Subject::kRecipient);
   couple.attempts.fill(12);
@@ -185,7 +185,8 @@ TEST(BuiltInRules, AWeddingIsNoDropAddressUntilCardsAreDeclined) {
   EXPECT_EQ(judge(order, counts).verdict, Verdict::kReview);
 }
 
-// Each rule alone, at its thresholds: it is among the reasons, and a heavier tier does not hide it.
+// Each rule, at exactly its thresholds, yields its code and weight. No tier of the same code with a
+// higher weight masks it.
 TEST(BuiltInRules, EveryRuleIsReachable) {
   for (const Rule& rule : built_in_rules().rules) {
     Features features{};
@@ -194,7 +195,7 @@ TEST(BuiltInRules, EveryRuleIsReachable) {
     std::erase_if(alone.rules, [&](const Rule& other) { return other.code != rule.code; });
     const Score at = score(features, alone);
     ASSERT_EQ(at.reasons, std::vector<std::string_view>{rule.code});
-    EXPECT_NEAR(at.value, rule.weight, 1e-12) << rule.code << ": a heavier tier hides it";
+    EXPECT_NEAR(at.value, rule.weight, 1e-12) << rule.code << ": masked by a tier with a higher weight";
   }
 }
 

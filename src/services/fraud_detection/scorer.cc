@@ -14,7 +14,7 @@ bool holds(const Rule& rule, const Features& features) {
 }  // namespace
 
 Score score(const Features& features, const RuleSet& rules) {
-  std::vector<const Rule*> evidence;  // the heaviest of each code
+  std::vector<const Rule*> evidence;  // The matching rule with the highest weight for each code.
   for (const Rule& rule : rules.rules) {
     if (!holds(rule, features)) continue;
     const auto same = std::find_if(evidence.begin(), evidence.end(),

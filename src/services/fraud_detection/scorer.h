@@ -9,23 +9,23 @@
 
 namespace bookstore::fraud_detection {
 
-// A feature is at least so much.
+// Matches if the feature's value is at least the threshold.
 struct Condition {
-  size_t feature = 0;  // feature_index()
+  size_t feature = 0;  // Index from feature_index().
   double at_least = 0;
 };
 
-// One piece of evidence: it holds when all its conditions do. Of the rules with the same code only
-// the heaviest that holds counts, so codes have tiers.
+// A fraud signal that matches if all of its conditions do. Among matching rules with the same code,
+// only the highest weight counts, so a code can have several tiers.
 struct Rule {
-  std::string code;  // stable: the API and the console show it
+  std::string code;  // Stable reason code, shown by the API and the console.
   std::vector<Condition> when;
-  double weight = 0;  // in (0, 1): the suspicion that this evidence makes alone
+  double weight = 0;  // In (0, 1). The score if only this rule matches.
 };
 
-// Rules as data; rules_file.h reads them.
+// A versioned list of rules with its verdict thresholds. rules_file.h parses it from JSON.
 struct RuleSet {
-  std::string version;  // in every answer and in the order's row
+  std::string version;  // Returned with every score and stored with the order.
   double review_from = 0.5;
   double reject_from = 0.8;
   std::vector<Rule> rules;
@@ -34,13 +34,14 @@ struct RuleSet {
 enum class Verdict { kApprove, kReview, kReject };
 
 struct Score {
-  double value = 0;  // in [0, 1)
+  double value = 0;  // In [0, 1).
   Verdict verdict = Verdict::kApprove;
-  std::vector<std::string_view> reasons;  // codes of the rule set, strongest first
+  std::vector<std::string_view> reasons;  // Codes of the matching rules, highest weight first.
 };
 
-// Independent evidence adds up: 1 − Π(1 − weight). More evidence never lowers the score, and none
-// alone reaches 1. The reasons point into `rules`.
+// Scores a feature vector. Matching rules combine as independent evidence (noisy-OR): score = 1 −
+// Π(1 − weight). An additional match never lowers the score, and no single rule reaches 1. The
+// returned reasons point into `rules`. Thread-safe.
 Score score(const Features& features, const RuleSet& rules);
 
 }  // namespace bookstore::fraud_detection

@@ -22,7 +22,7 @@ RuleSet three_rules() {
                     {"tier", {{feature("amount"), 100}, {feature("express"), 1}}, 0.5}}};
 }
 
-TEST(Scorer, ReasonsAreStrongestFirstAndOneOfATierOnly) {
+TEST(Scorer, ReasonsAreSortedByWeightWithOneTierPerCode) {
   const RuleSet rules = three_rules();
   Features features{};
   features[feature("items")] = 1;
@@ -34,7 +34,7 @@ TEST(Scorer, ReasonsAreStrongestFirstAndOneOfATierOnly) {
   EXPECT_EQ(result.verdict, Verdict::kReview);
 }
 
-TEST(Scorer, ARuleHoldsWhenAllItsConditionsDo) {
+TEST(Scorer, RuleMatchesOnlyIfAllConditionsMatch) {
   const RuleSet rules = three_rules();
   Features features{};
   features[feature("amount")] = 100;
@@ -43,15 +43,15 @@ TEST(Scorer, ARuleHoldsWhenAllItsConditionsDo) {
   EXPECT_EQ(result.verdict, Verdict::kApprove);
 }
 
-TEST(Scorer, NothingAgainstAnOrderIsZero) {
+TEST(Scorer, ScoreIsZeroWithoutMatches) {
   const RuleSet rules = three_rules();
   EXPECT_EQ(score(Features{}, rules).value, 0);
   EXPECT_TRUE(score(Features{}, rules).reasons.empty());
 }
 
-// Whatever rules and features: more of one never lowers the score, the score stays in [0, 1),
-// reasons are different, and more evidence never has fewer of them.
-TEST(Scorer, MoreEvidenceNeverLowersTheScore) {
+// For random rules and features, the score is in [0, 1) and the reasons are unique. Raising a
+// feature never lowers the score or the number of reasons.
+TEST(Scorer, RaisingFeatureNeverLowersScore) {
   for (uint64_t seed = 0; seed < 200; ++seed) {
     base::SeededRandom random(seed);
     RuleSet rules = three_rules();

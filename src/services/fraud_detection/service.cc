@@ -15,7 +15,7 @@ namespace common = contracts::common;
 namespace fraud = contracts::fraud;
 
 constexpr int kReportOrdersMax = 256;
-// An attempt is counted when it began, which its caller says: so far back it is believed.
+// An attempt is counted at the start time that the caller reports, but at most this far back.
 constexpr base::DurationMs kEventAgeMaxMs = 60'000;
 
 constexpr std::array<const char*, 3> kVerdictNames = {"approve", "review", "reject"};
@@ -55,14 +55,14 @@ Service::Service(Config config, Parts parts)
       orders_({.lifetime_ms = config_.order_lifetime_ms, .capacity = config_.orders_max}),
       counters_(config_.counters),
       shadow_differs_(parts.metrics.counter("bookstore_fraud_shadow_differs_total",
-                                            "Orders that the shadow rules judge otherwise.")),
-      declines_(parts.metrics.counter("bookstore_fraud_declines_total", "Declines counted.")),
+                                            "Orders for which the shadow rules gave a different verdict.")),
+      declines_(parts.metrics.counter("bookstore_fraud_declines_total", "Card declines added to the velocity counters.")),
       degraded_(parts.metrics.counter("bookstore_fraud_scored_degraded_total",
-                                      "Orders scored while the counters' history was away.")),
-      reloads_(parts.metrics.counter("bookstore_fraud_rules_reloads_total", "Rules read again.",
-                                     {{"result", "taken"}})),
-      bad_reloads_(parts.metrics.counter("bookstore_fraud_rules_reloads_total", "Rules read again.",
-                                         {{"result", "refused"}})) {
+                                      "Orders scored while the attempt history was unavailable.")),
+      reloads_(parts.metrics.counter("bookstore_fraud_rules_reloads_total", "Rules file reloads, by result.",
+                                     {{"result", "applied"}})),
+      bad_reloads_(parts.metrics.counter("bookstore_fraud_rules_reloads_total", "Rules file reloads, by result.",
+                                         {{"result", "rejected"}})) {
   telemetry::Registry& metrics = parts.metrics;
   for (size_t verdict = 0; verdict < kVerdictNames.size(); ++verdict) {
     const telemetry::Labels label = {{"verdict", kVerdictNames[verdict]}};
@@ -70,18 +70,18 @@ Service::Service(Config config, Parts parts)
         &metrics.counter("bookstore_fraud_scored_total", "Orders scored, by verdict.", label);
     shadow_scored_[verdict] =
         &metrics.counter("bookstore_fraud_shadow_scored_total",
-                         "What the shadow rules would have said, by verdict.", label);
+                         "Orders scored by the shadow rules, by verdict.", label);
   }
   telemetry::Gauge& orders =
-      metrics.gauge("bookstore_fraud_orders", "Orders whose data is kept for their score.");
+      metrics.gauge("bookstore_fraud_orders", "Orders held in memory for scoring.");
   telemetry::Gauge& subjects =
       metrics.gauge("bookstore_fraud_counted_subjects",
-                    "Cards, e-mails, addresses, networks and recipients counted.");
+                    "Cards, e-mails, addresses, networks and recipients in the velocity counters.");
   telemetry::Gauge& intents =
-      metrics.gauge("bookstore_fraud_counted_intents", "Attempts that a repetition is told from.");
+      metrics.gauge("bookstore_fraud_counted_intents", "Purchase intents kept to deduplicate retries.");
   telemetry::Counter& forgotten =
-      metrics.counter("bookstore_fraud_counters_forgotten_total",
-                      "Subjects and intents dropped at the limit, unused for longest.");
+      metrics.counter("bookstore_fraud_counters_evicted_total",
+                      "Subjects and intents evicted from the velocity counters.");
   metrics.on_collect([this, &orders, &subjects, &intents, &forgotten] {
     orders.set(static_cast<double>(orders_.size()));
     const std::lock_guard lock(counters_mutex_);
@@ -91,7 +91,7 @@ Service::Service(Config config, Parts parts)
   });
 }
 
-// Nothing here waits, so the calls run where they arrive.
+// The handlers never block, so they run on the thread that receives the call.
 void Service::register_on(rpc::Server& server) {
   server.handle_async(fraud::kInit, [this](auto call, InitRequest request, auto respond) {
     respond(init(*call, std::move(request)));
@@ -114,11 +114,11 @@ void Service::load(const History::Page& page) {
 void Service::reloaded(const absl::Status& status) {
   if (status.ok()) {
     reloads_.increment();
-    telemetry::log(telemetry::Level::kInfo, "fraud_rules_taken",
+    telemetry::log(telemetry::Level::kInfo, "fraud_rules_reloaded",
                    {{"version", rules_.rules()->version}});
   } else {
     bad_reloads_.increment();
-    telemetry::log(telemetry::Level::kError, "fraud_rules_refused",
+    telemetry::log(telemetry::Level::kError, "fraud_rules_rejected",
                    {{"error", rules_.complaint()}});
   }
 }
@@ -131,7 +131,7 @@ Attempt Service::attempt_of(const InitRequest& request) const {
   const base::DurationMs age_ms =
       std::clamp<base::DurationMs>(clock_.wall_ms() - request.issued_at_ms(), 0, kEventAgeMaxMs);
   const auto ip = base::IpAddress::parse(request.client_ip());
-  // Many people use the published test cards, and local addresses are nobody's.
+  // Published test cards and local IP addresses do not identify a shopper and are not counted.
   const bool counts_card = !public_test_card(request.card_bin());
   const bool counts_network = ip && !ip->is_local();
   return {.intent = SubjectKeys::shortened(request.intent()),
@@ -205,7 +205,7 @@ Service::ScoreOrderReply Service::judge(const Pending& pending) {
 absl::StatusOr<Service::ReportReply> Service::report(const ReportRequest& request) {
   if (request.declined_order_ids_size() > kReportOrdersMax) {
     return rpc::refuse(absl::StatusCode::kInvalidArgument, "too_many_orders",
-                       "at most 256 orders a report");
+                       "a report may contain at most 256 orders");
   }
   ReportReply reply;
   const base::WallMs now_ms = counted_at_ms();
@@ -263,13 +263,13 @@ void export_metrics(const History& history, telemetry::Registry& metrics) {
     metrics.export_total("bookstore_fraud_history_" + name + "_total", help, {},
                          [&history, count] { return history.counters().*count; });
   };
-  total("written", "Attempts and declines stored.", &Tally::written);
-  total("dropped", "Attempts and declines that were never stored: the queue was full.",
+  total("written", "Attempts and declines written to the database.", &Tally::written);
+  total("dropped", "Attempts and declines dropped because the write queue was full.",
         &Tally::dropped);
-  total("failures", "Reads and writes that failed.", &Tally::failures);
-  total("loaded", "Attempts read back at the start.", &Tally::loaded);
-  total("shared", "Attempts read that any of several instances has counted.", &Tally::shared);
-  metrics.export_level("bookstore_fraud_history_queued", "Attempts and declines not stored yet.",
+  total("failures", "Failed database reads and writes.", &Tally::failures);
+  total("loaded", "Attempts loaded at startup.", &Tally::loaded);
+  total("shared", "Attempts read by polling for shared counters.", &Tally::shared);
+  metrics.export_level("bookstore_fraud_history_queued", "Attempts and declines in the write queue.",
                        {}, [&history] { return static_cast<double>(history.counters().queued); });
 }
 

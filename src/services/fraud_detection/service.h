@@ -20,17 +20,18 @@
 
 namespace bookstore::fraud_detection {
 
-// The rules behind gRPC. Init counts the attempt, ScoreOrder judges it, Report counts a decline.
-// An order's data is kept from Init to its score; the counters are in memory, and in the history if
-// there is one. Nothing here waits for a database.
+// The FraudDetection gRPC service. Init stores the order's data and records the attempt, ScoreOrder
+// scores the order, and Report records declines. The velocity counters are in memory and are
+// optionally persisted by a History, so no call blocks on the database. Thread-safe once
+// registered.
 class Service {
  public:
   struct Config {
-    base::DurationMs order_lifetime_ms = 60'000;  // longer than any checkout's deadline
-    size_t orders_max = 100'000;                  // then Init is refused
+    base::DurationMs order_lifetime_ms = 60'000;  // Longer than any checkout deadline.
+    size_t orders_max = 100'000;  // Init is rejected beyond this limit.
     Counters::Config counters = {};
   };
-  // All references outlive the service, the service the server.
+  // All referenced objects must outlive the service, and the service must outlive the server.
   struct Parts {
     const base::Clock& clock;
     telemetry::Registry& metrics;
@@ -41,14 +42,14 @@ class Service {
   Service(Config config, Parts parts);
 
   void register_on(rpc::Server& server);
-  // What the history read; before serving or while it runs.
+  // Adds a page from the history to the counters. May be called while the service is serving.
   void load(const History::Page& page);
-  // From now on attempts are written through, and without it scores say that they are degraded.
-  // Before register_on; outlives the service's last call.
+  // Writes attempts and declines to `history`, and marks scores as degraded while it is
+  // unavailable. Call before register_on(). `history` must outlive the last RPC.
   void use_history(History& history) { history_ = &history; }
-  // For the metrics of reloads.
+  // Logs and counts the result of a rules reload.
   void reloaded(const absl::Status& status);
-  // The order's work is over: drops what Init brought. Any thread.
+  // Drops the data that Init stored for an order. Called by checkout cleanup.
   void forget(const std::string& order_id, causality::Epoch epoch);
 
  private:
@@ -59,7 +60,7 @@ class Service {
   using ReportRequest = contracts::fraud::ReportRequest;
   using ReportReply = contracts::fraud::ReportReply;
 
-  // Between Init and its score.
+  // The data stored by Init for scoring.
   struct Pending {
     InitRequest request;
     Attempt attempt;
@@ -70,7 +71,8 @@ class Service {
                                               const ScoreOrderRequest& request);
   absl::StatusOr<ReportReply> report(const ReportRequest& request);
   Attempt attempt_of(const InitRequest& request) const;
-  // Now, for counting how often in how long: a wall clock that is set makes nobody look busy.
+  // Returns the current time for the velocity counters: the wall time at startup plus the elapsed
+  // monotonic time. A step of the wall clock therefore cannot inflate a window.
   base::WallMs counted_at_ms() const;
   ScoreOrderReply judge(const Pending& pending);
   Features features_of(const Pending& order);
@@ -85,9 +87,9 @@ class Service {
   const IpCountries& ip_countries_;
   History* history_ = nullptr;
   base::ExpiringMap<std::shared_ptr<const Pending>> orders_;
-  std::mutex counters_mutex_;  // guards counters_
+  std::mutex counters_mutex_;  // Guards counters_.
   Counters counters_;
-  // By verdict; of the rules and of the shadow.
+  // Orders scored by the active and by the shadow rules, indexed by verdict.
   std::array<telemetry::Counter*, 3> scored_{};
   std::array<telemetry::Counter*, 3> shadow_scored_{};
   telemetry::Counter& shadow_differs_;
@@ -97,7 +99,8 @@ class Service {
   telemetry::Counter& bad_reloads_;
 };
 
-// What the history counts, as metrics. Both outlive the last render.
+// Exports the statistics of `history` as metrics. `history` must outlive the last render of
+// `metrics`.
 void export_metrics(const History& history, telemetry::Registry& metrics);
 
 }  // namespace bookstore::fraud_detection

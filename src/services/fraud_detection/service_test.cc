@@ -1,4 +1,4 @@
-// The service over a real socket: an order's calls, and what is counted between orders.
+// Tests the service over a real socket, including the velocity counts across orders.
 #include "fraud_detection/service.h"
 
 #include <gtest/gtest.h>
@@ -41,7 +41,7 @@ class ServiceTest : public ::testing::Test {
     std::string line1 = "Unter den Linden 1";
     std::string line2 = "";
     std::string gift_to = "";
-    bool with_init = true;  // else by a call of its own
+    bool with_init = true;  // If false, scores with a separate ScoreOrder call.
   };
   absl::StatusOr<fraud::ScoreOrderReply> score(const Purchase& purchase) {
     const std::string order_id = "ord_" + std::to_string(++orders_);
@@ -76,7 +76,7 @@ class ServiceTest : public ::testing::Test {
     request.mutable_order()->set_attempt(1);
     return client_->call_and_wait(fraud::kScoreOrder, request, about(order_id));
   }
-  // As the orchestrator sends cards and intents.
+  // The orchestrator sends cards and intents as HMACs.
   static std::string hmac(const std::string& text) { return crypto::hmac_sha256("key", text); }
   absl::StatusOr<fraud::ReportReply> report(const std::vector<std::string>& declined) {
     fraud::ReportRequest request;
@@ -104,7 +104,7 @@ class ServiceTest : public ::testing::Test {
   int orders_ = 0;
 };
 
-TEST_F(ServiceTest, AnOrdinaryOrderIsApproved) {
+TEST_F(ServiceTest, ApprovesOrdinaryOrder) {
   const auto reply = score({});
   ASSERT_TRUE(reply.ok()) << reply.status();
   EXPECT_EQ(reply->verdict(), fraud::VERDICT_APPROVE);
@@ -112,10 +112,10 @@ TEST_F(ServiceTest, AnOrdinaryOrderIsApproved) {
   EXPECT_EQ(reply->reasons_size(), 0);
   EXPECT_EQ(reply->rules_version(), built_in_rules().version);
   EXPECT_FALSE(reply->counters_degraded());
-  EXPECT_EQ(recorder_->clock().at("fraud"), 3u) << "arrival, score and answer";
+  EXPECT_EQ(recorder_->clock().at("fraud"), 3u) << "request, score and response";
 }
 
-TEST_F(ServiceTest, ACallOfItsOwnHearsTheSameScore) {
+TEST_F(ServiceTest, ScoreOrderReturnsSameScoreAsInit) {
   const auto reply = score({.email = "x@mailinator.com", .quantity = 99});
   ASSERT_TRUE(reply.ok()) << reply.status();
   EXPECT_GT(reply->score(), 0);
@@ -123,14 +123,14 @@ TEST_F(ServiceTest, ACallOfItsOwnHearsTheSameScore) {
   EXPECT_EQ(score({.with_init = false})->verdict(), fraud::VERDICT_APPROVE);
 }
 
-TEST_F(ServiceTest, AFraudLookingOneIsRejectedWithItsReasons) {
+TEST_F(ServiceTest, RejectsSuspiciousOrderWithReasons) {
   const auto reply = score({.email = "X@Mailinator.com", .amount_minor = 108'900, .quantity = 99});
   ASSERT_TRUE(reply.ok()) << reply.status();
   EXPECT_EQ(reply->verdict(), fraud::VERDICT_REJECT);
   EXPECT_GE(reply->reasons_size(), 2);
 }
 
-TEST_F(ServiceTest, ABurstOfOneCardUnderManyNamesIsNoticed) {
+TEST_F(ServiceTest, RejectsBurstOfOneCardWithManyEmails) {
   fraud::Verdict last = fraud::VERDICT_UNSPECIFIED;
   for (int i = 0; i < 8; ++i) {
     const auto reply = score({.email = "thief" + std::to_string(i) + "@example.com"});
@@ -140,9 +140,9 @@ TEST_F(ServiceTest, ABurstOfOneCardUnderManyNamesIsNoticed) {
   EXPECT_EQ(last, fraud::VERDICT_REJECT);
 }
 
-// Fifty cards from one machine, each under another name: refused, and for the network, while a
-// shopper from elsewhere buys on.
-TEST_F(ServiceTest, ACardTestingBurstEndsInRefusalsAndOthersPass) {
+// Fifty cards from one network, each with a different e-mail, are rejected on the network's
+// velocity. Shoppers from other networks are still approved.
+TEST_F(ServiceTest, RejectsCardTestingBurstButApprovesOtherNetworks) {
   int refused = 0;
   for (int i = 0; i < 50; ++i) {
     const std::string n = std::to_string(i);
@@ -166,9 +166,9 @@ TEST_F(ServiceTest, ACardTestingBurstEndsInRefusalsAndOthersPass) {
   EXPECT_GE(refused, 35);
 }
 
-// Students of one hall, behind one address of the internet, in one evening; half of them leave the
-// room out, and each sends a present home.
-TEST_F(ServiceTest, AHouseFullOfReadersIsNoBurst) {
+// Students of one residence hall order from one IP address in one evening. Half of them omit the
+// room number, and each sends a gift home.
+TEST_F(ServiceTest, ApprovesManyShoppersAtOneAddressAndNetwork) {
   for (int i = 0; i < 60; ++i) {
     clock_.advance(10'000);
     const std::string n = std::to_string(i);
@@ -183,7 +183,7 @@ TEST_F(ServiceTest, AHouseFullOfReadersIsNoBurst) {
   }
 }
 
-TEST_F(ServiceTest, DeclinesThatAreReportedCountAgainstTheNextTry) {
+TEST_F(ServiceTest, ReportedDeclinesAffectNextAttempt) {
   std::vector<std::string> declined;
   for (int i = 0; i < 3; ++i) {
     ASSERT_TRUE(score({}).ok());
@@ -192,40 +192,40 @@ TEST_F(ServiceTest, DeclinesThatAreReportedCountAgainstTheNextTry) {
   const auto told = report(declined);
   ASSERT_TRUE(told.ok()) << told.status();
   EXPECT_EQ(told->counted(), 3u);
-  EXPECT_EQ(report(declined)->counted(), 0u) << "told again";
+  EXPECT_EQ(report(declined)->counted(), 0u) << "duplicate report";
   EXPECT_EQ(report({"ord_nobody_knows"})->counted(), 0u);
   const auto reply = score({});
   ASSERT_TRUE(reply.ok()) << reply.status();
   EXPECT_EQ(reply->reasons(0), "card_declines");
-  EXPECT_FALSE(report(std::vector<std::string>(257, "x")).ok()) << "bounded";
+  EXPECT_FALSE(report(std::vector<std::string>(257, "x")).ok()) << "more than 256 orders";
 }
 
-TEST_F(ServiceTest, TheSameIntentTriedAgainIsNoBurst) {
+TEST_F(ServiceTest, RetriesOfOneIntentDoNotRaiseVelocity) {
   for (int i = 0; i < 30; ++i) {
     const auto reply = score({.intent = "one purchase"});
     ASSERT_TRUE(reply.ok()) << reply.status();
-    EXPECT_EQ(reply->verdict(), fraud::VERDICT_APPROVE) << "try " << i;
+    EXPECT_EQ(reply->verdict(), fraud::VERDICT_APPROVE) << "attempt " << i;
   }
 }
 
-TEST_F(ServiceTest, APublicTestCardIsEverybodysAndThereforeNoEvidence) {
+TEST_F(ServiceTest, PublicTestCardIsNotCounted) {
   for (int i = 0; i < 30; ++i) {
     const std::string n = std::to_string(i);
     const auto reply =
         score({.email = "tester" + n + "@example.com", .bin = "400000", .line1 = n + " Street"});
     ASSERT_TRUE(reply.ok()) << reply.status();
-    EXPECT_EQ(reply->verdict(), fraud::VERDICT_APPROVE) << "try " << i;
+    EXPECT_EQ(reply->verdict(), fraud::VERDICT_APPROVE) << "attempt " << i;
   }
 }
 
-TEST_F(ServiceTest, AnOrderThatWasNotInitialisedOrIsForgottenIsUnknown) {
+TEST_F(ServiceTest, UninitialisedOrExpiredOrderIsUnknown) {
   EXPECT_EQ(ask("ord_9").status().code(), absl::StatusCode::kFailedPrecondition);
   ASSERT_TRUE(score({}).ok());
   clock_.advance(60'000);
   EXPECT_EQ(ask("ord_1").status().code(), absl::StatusCode::kFailedPrecondition);
 }
 
-TEST(ServiceRules, AShadowIsCountedAndDecidesNothing) {
+TEST(ServiceRules, ShadowRulesAffectMetricsButNotVerdict) {
   base::FakeClock clock;
   telemetry::Registry metrics;
   const crypto::Secret platform_key{std::string_view("platform key of thirty-two bytes")};
@@ -269,7 +269,7 @@ TEST(ServiceRules, AShadowIsCountedAndDecidesNothing) {
   std::filesystem::remove(file);
 }
 
-TEST_F(ServiceTest, MetricsCountVerdictsAndNameNobody) {
+TEST_F(ServiceTest, MetricsCountVerdictsWithoutPersonalData) {
   ASSERT_TRUE(score({}).ok());
   const std::string text = metrics_.render();
   EXPECT_NE(text.find(R"(bookstore_fraud_scored_total{verdict="approve"} 1)"), std::string::npos)

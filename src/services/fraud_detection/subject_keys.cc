@@ -16,7 +16,8 @@ char small(char c) {
   return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c;
 }
 
-// "12, St James's Sq." and "12 St. James's SQ" are one address; letters beyond ASCII stay.
+// Appends the lower-cased letters and digits of `text`, so that "12, St James's Sq." equals "12 St.
+// James's SQ". Non-ASCII bytes are kept.
 void append_letters(std::string_view text, std::string& to) {
   for (const char c : text) {
     const char letter = small(c);

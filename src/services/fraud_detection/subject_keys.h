@@ -10,23 +10,26 @@
 
 namespace bookstore::fraud_detection {
 
-// Turns what identifies a shopper into keys of counters: the first 64 bits of HMAC-SHA-256 under a
-// key of fraud's own, never kNobody. Immutable: any thread.
+// Derives the keys of the velocity counters from a shopper's identifiers. A key is the first 64
+// bits of an HMAC-SHA-256 under a key derived from the platform key, and is kNoSubject only if the
+// identifier is empty. Immutable and thread-safe.
 class SubjectKeys {
  public:
   explicit SubjectKeys(const crypto::Secret& platform_key);
 
-  // Without regard to ASCII case.
+  // Ignores ASCII case.
   SubjectKey email(std::string_view email) const;
-  // Letters and digits of all lines: the rooms of a house and the main streets of two towns differ.
+  // Uses the letters and digits of all address fields, so two rooms in one building differ, as do
+  // identical streets in two towns.
   SubjectKey address(const contracts::common::Address& address) const;
-  // The same with a name: colleagues get their parcels at one address.
+  // Like address(), but includes the name, because colleagues share a delivery address.
   SubjectKey recipient(std::string_view name, const contracts::common::Address& address) const;
-  // Of the /24 (IPv4) or /48 (IPv6).
+  // Uses the /24 (IPv4) or /48 (IPv6) prefix.
   SubjectKey network(const base::IpAddress& address) const;
   uint64_t order(std::string_view order_id) const;
 
-  // Of what comes as an HMAC already (card fingerprint, intent); empty is kNobody.
+  // Truncates a value that is already an HMAC (card fingerprint, intent) to a key. Returns
+  // kNoSubject if it is shorter than 8 bytes.
   static uint64_t shortened(std::string_view hmac);
 
  private:

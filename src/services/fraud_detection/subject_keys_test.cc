@@ -23,7 +23,7 @@ contracts::common::Address address(const std::string& line1, const std::string& 
   return address;
 }
 
-TEST(SubjectKeys, OneShopperHasOneKeyHoweverItIsWritten) {
+TEST(SubjectKeys, EquivalentIdentifiersHaveSameKey) {
   const SubjectKeys keys(kKey);
   EXPECT_EQ(keys.email("Ada@Example.com"), keys.email("ada@example.COM"));
   EXPECT_NE(keys.email("ada@example.com"), keys.email("bob@example.com"));
@@ -35,7 +35,7 @@ TEST(SubjectKeys, OneShopperHasOneKeyHoweverItIsWritten) {
   EXPECT_NE(keys.network(ip("2001:db8:1::")), keys.network(ip("2001:db8:2::")));
 }
 
-TEST(SubjectKeys, NeighboursAreStrangers) {
+TEST(SubjectKeys, NeighbouringAddressesAndRecipientsHaveDifferentKeys) {
   const SubjectKeys keys(kKey);
   EXPECT_NE(keys.address(address("Campus Hall", "Room 12", "Tartu", "51007")),
             keys.address(address("Campus Hall", "Room 13", "Tartu", "51007")));
@@ -47,7 +47,7 @@ TEST(SubjectKeys, NeighboursAreStrangers) {
   EXPECT_NE(keys.address(address("1", "2", "", "")), keys.address(address("12", "", "", "")));
 }
 
-TEST(SubjectKeys, NothingIsNobodyAndNobodyElseIs) {
+TEST(SubjectKeys, OnlyEmptyIdentifierIsNoSubject) {
   const SubjectKeys keys(kKey);
   EXPECT_EQ(keys.email(""), kNobody);
   EXPECT_EQ(keys.address(address(" -", "", "Berlin", "10115")), kNobody);
@@ -55,11 +55,11 @@ TEST(SubjectKeys, NothingIsNobodyAndNobodyElseIs) {
   EXPECT_NE(SubjectKeys::shortened(std::string(32, '\0')), kNobody);
 }
 
-TEST(SubjectKeys, AnotherPlatformKeyGivesOtherNames) {
+TEST(SubjectKeys, KeysDependOnPlatformKeyAndKind) {
   const SubjectKeys keys(kKey);
   const SubjectKeys others(crypto::Secret(std::string_view("another key of thirty-two bytes!")));
   EXPECT_NE(keys.email("ada@example.com"), others.email("ada@example.com"));
-  EXPECT_NE(keys.order("ord_1"), keys.email("ord_1")) << "one text, two kinds";
+  EXPECT_NE(keys.order("ord_1"), keys.email("ord_1")) << "the same text as two kinds of subject";
 }
 
 }  // namespace

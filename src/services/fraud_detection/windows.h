@@ -10,10 +10,10 @@
 
 namespace bookstore::fraud_detection {
 
-// Counts events in the last `kBuckets` spans of `kSpanMs` of event time: a ring with one counter
-// per span, so memory is fixed and forgetting costs nothing. The newest span is partly over, so a
-// window is between kBuckets - 1 and kBuckets spans long. Events may come in any order: the counts
-// are those of the set. A full counter stays at its maximum.
+// Sliding-window counter for the velocity counters: a ring of `kBuckets` buckets, each covering
+// `kSpanMs` of event time. Memory is fixed and old events expire without cleanup. The newest bucket
+// is partial, so the window is between kBuckets - 1 and kBuckets spans long. Events may arrive in
+// any order. A bucket saturates at 65,535. Not thread-safe.
 template <base::DurationMs kSpanMs, size_t kBuckets>
 class RingCounter {
  public:
@@ -59,7 +59,7 @@ inline constexpr std::array<base::DurationMs, kWindowCount> kWindowMs = {
 
 using WindowCounts = std::array<uint32_t, kWindowCount>;
 
-// One kind of event in every window.
+// Counts one kind of event in all five sliding windows. Not thread-safe.
 class WindowCounter {
  public:
   void add(base::WallMs at_ms) {

@@ -9,9 +9,9 @@
 namespace bookstore::fraud_detection {
 namespace {
 
-// Whatever the order in which events come: the window holds the events of its last ten spans, as
-// far as the ring reached back when they came.
-TEST(RingCounter, CountsWhatAListOfAllEventsCounts) {
+// For events in any order, the count equals the number of events in the last ten spans, less those
+// that were already outside the ring when they arrived.
+TEST(RingCounter, MatchesListOfAllEvents) {
   for (uint64_t seed = 0; seed < 50; ++seed) {
     base::SeededRandom random(seed);
     RingCounter<1'000, 10> ring;
@@ -35,13 +35,13 @@ TEST(RingCounter, CountsWhatAListOfAllEventsCounts) {
   }
 }
 
-TEST(RingCounter, AFullCounterStaysFull) {
+TEST(RingCounter, BucketSaturatesAtMaximum) {
   RingCounter<1'000, 2> ring;
   for (int i = 0; i < 70'000; ++i) ring.add(1'000'000);
   EXPECT_EQ(ring.count(1'000'000), 65'535u);
 }
 
-TEST(WindowCounter, EachWindowForgetsInItsOwnTime) {
+TEST(WindowCounter, EventExpiresFromEachWindowInTurn) {
   const base::WallMs start_ms = 1'790'000'000'000 / (24 * kHourMs) * (24 * kHourMs);
   WindowCounter counter;
   counter.add(start_ms);

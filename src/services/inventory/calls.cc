@@ -3,6 +3,7 @@
 namespace bookstore::inventory {
 namespace {
 
+// Records the call's vector clock events (receive, state transition if any, send) in `result`.
 void record(OrderAnswer& answer, const std::string& host, Ask ask, const OrderCall& order,
             const OrderRow& known, const Decision& decision) {
   const std::string method(name_of(ask));

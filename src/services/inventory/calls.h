@@ -11,39 +11,48 @@
 
 namespace bookstore::inventory {
 
-// One order of a call. `lines` are read by Prepare only.
+// Executes a two-phase commit call against rows that the caller has loaded and locked. Performs no
+// I/O, so Store and the simulators' InMemoryInventory share it.
+
+// One order of a batch. Only Prepare reads `lines`.
 struct OrderCall {
   std::string order_id;
   std::vector<Line> lines;
-  causality::VectorClock clock;  // the caller's, with its send event
+  causality::VectorClock clock;  // The coordinator's clock, including its send event.
 };
 
 using participant::OrderAnswer;
 
+// A row of inventory.participant.
 struct OrderRow {
   State state = State::kNone;
+  // Why the order was refused; empty otherwise.
   std::string reason;
-  std::vector<Line> lines;  // merged
+  std::vector<Line> lines;  // One line per book, sorted by book id.
   causality::VectorClock clock;
 };
 
-// Everything that a call needs to decide, locked until its transaction ends.
+// The rows that a call reads. They stay locked until its transaction ends.
 struct LockedRows {
-  uint64_t highest_fence = 0;  // of all calls, this one included
+  uint64_t highest_fence = 0;  // Highest fencing token received, including this call's.
+  // By order id.
   std::map<std::string, OrderRow> orders;
   Stock stock;
 };
 
-// Made where `from` is kNone, moved otherwise.
+// A row to write: an insert if `from` is kNone, otherwise an update from that state.
 struct RowWrite {
   std::string order_id;
   State from;
   OrderRow row;
 };
 
-// Answers the orders of a call one after the other, each against what those before it left.
-// `writes` and the stock's deltas are what the transaction has to write. A call of a leader that is
-// not the newest is refused as a whole (docs/protocol.md P3). Pure.
+// Executes `phase` for each order in sequence and returns the results in the same order. Each order
+// sees the stock that the preceding ones left. `host` is this service's name in vector clocks.
+//
+// Appends the rows to write to `writes` and accumulates the stock changes in `locked.stock`. If
+// `fence` is below `locked.highest_fence`, returns kStaleFence for every order and changes nothing
+// (docs/protocol.md P3).
 std::vector<OrderAnswer> answer_call(const std::string& host, Ask ask, uint64_t fence,
                                      const std::vector<OrderCall>& orders, LockedRows& locked,
                                      std::vector<RowWrite>& writes);

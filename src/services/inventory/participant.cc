@@ -24,7 +24,7 @@ Decision prepare(State state, std::string_view shortage) {
     case State::kAborted:
       return {Answer::kAborted, state};
   }
-  BOOKSTORE_CHECK(false, "no such state");
+  BOOKSTORE_CHECK(false, "invalid inventory order state");
 }
 
 Decision commit(State state) {
@@ -40,7 +40,7 @@ Decision commit(State state) {
     case State::kAborted:
       return {Answer::kContradiction, state, Effect::kNone, "was_aborted"};
   }
-  BOOKSTORE_CHECK(false, "no such state");
+  BOOKSTORE_CHECK(false, "invalid inventory order state");
 }
 
 Decision abort(State state) {
@@ -55,7 +55,7 @@ Decision abort(State state) {
     case State::kCommitted:
       return {Answer::kContradiction, state, Effect::kNone, "was_committed"};
   }
-  BOOKSTORE_CHECK(false, "no such state");
+  BOOKSTORE_CHECK(false, "invalid inventory order state");
 }
 
 }  // namespace
@@ -69,7 +69,7 @@ Decision decide(State state, Ask ask, std::string_view shortage) {
     case Ask::kAbort:
       return abort(state);
   }
-  BOOKSTORE_CHECK(false, "no such ask");
+  BOOKSTORE_CHECK(false, "invalid two-phase commit phase");
 }
 
 std::string_view name_of(State state) {

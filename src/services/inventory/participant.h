@@ -7,28 +7,39 @@
 
 namespace bookstore::inventory {
 
-// What an order's row says; kNone is no row.
+// The state machine of an order in the inventory participant. Performs no I/O.
+
+// State of an order's row. kNone means that there is no row; kRefused is a vote to abort.
 enum class State { kNone, kPrepared, kRefused, kCommitted, kAborted };
 using participant::Answer;
 using participant::Ask;
 using participant::name_of;
-// What the move does to the stock.
+// Effect of a state transition on the stock.
 enum class Effect { kNone, kHold, kConsume, kRelease };
 
 struct Decision {
   Answer answer;
-  State next;  // equal to the state before when nothing moves
+  State next;  // Equal to the current state if there is no transition.
   Effect effect = Effect::kNone;
-  std::string_view reason = {};  // of a refusal that is new, or of a contradiction
+  std::string_view reason = {};  // Set for a new vote to abort and for a protocol violation.
 };
 
-// The transition table, the only one: none → prepared | refused; prepared → committed | aborted;
-// Abort of an unknown order is remembered as aborted. Asking again gives the answer again; Abort
-// of a refused order is acknowledged as aborted and leaves the refusal. What can never be (Commit
-// of what was not prepared, Abort of what was committed) is a contradiction and changes nothing.
-// `shortage` says why the stock does not suffice, empty when it does; read for a new Prepare only.
+// Returns the result, next state and stock effect of `phase` for an order in `state`. The
+// transitions are:
+//
+//   none     → prepared | refused   (Prepare)
+//   none     → aborted              (Abort; recorded so that a delayed Prepare holds no stock)
+//   prepared → committed | aborted  (Commit, Abort)
+//
+// A repeated request returns the same result and has no effect. Abort of a refused order returns
+// kAborted, but the row stays refused. Commit of an unknown, refused or aborted order and Abort of
+// a committed order are protocol violations and change nothing.
+//
+// `shortage` is the result of Stock::shortage(). It is read only for the Prepare of a new order.
 Decision decide(State state, Ask ask, std::string_view shortage);
 
+// Convert between a state and its name in the database. parse_state() returns nullopt for an
+// unknown name.
 std::string_view name_of(State state);
 std::optional<State> state_named(std::string_view name);
 

@@ -19,7 +19,7 @@ bool terminal(State state) {
   return state == State::kRefused || state == State::kCommitted || state == State::kAborted;
 }
 
-TEST(Participant, NothingLeavesATerminalState) {
+TEST(Participant, TerminalStatesNeverChange) {
   for (const State state : kStates) {
     for (const Ask ask : kAsks) {
       for (const auto shortage : kShortages) {
@@ -32,14 +32,14 @@ TEST(Participant, NothingLeavesATerminalState) {
   }
 }
 
-TEST(Participant, AskingAgainAnswersAgainAndDoesNothing) {
+TEST(Participant, RepeatedRequestReturnsSameResultWithoutEffect) {
   for (const State state : kStates) {
     for (const Ask ask : kAsks) {
       for (const auto shortage : kShortages) {
         const Decision first = decide(state, ask, shortage);
         for (const auto later : kShortages) {
           const Decision second = decide(first.next, ask, later);
-          if (first.next == State::kNone) continue;  // a contradiction about an unknown order
+          if (first.next == State::kNone) continue;  // Commit of an unknown order creates no row.
           EXPECT_EQ(second.answer, first.answer);
           EXPECT_EQ(second.next, first.next);
           EXPECT_EQ(second.effect, Effect::kNone);
@@ -49,7 +49,7 @@ TEST(Participant, AskingAgainAnswersAgainAndDoesNothing) {
   }
 }
 
-TEST(Participant, StockMovesExactlyWithTheState) {
+TEST(Participant, EachTransitionHasItsStockEffect) {
   const std::map<std::pair<State, State>, Effect> moves = {
       {{State::kNone, State::kPrepared}, Effect::kHold},
       {{State::kNone, State::kRefused}, Effect::kNone},
@@ -71,7 +71,7 @@ TEST(Participant, StockMovesExactlyWithTheState) {
   }
 }
 
-TEST(Participant, WhatCanNeverBeIsAContradiction) {
+TEST(Participant, ImpossibleRequestsAreProtocolViolations) {
   for (const State state : {State::kNone, State::kRefused, State::kAborted}) {
     EXPECT_EQ(decide(state, Ask::kCommit, "").answer, Answer::kContradiction);
   }
@@ -79,7 +79,7 @@ TEST(Participant, WhatCanNeverBeIsAContradiction) {
   EXPECT_EQ(decide(State::kAborted, Ask::kPrepare, "").answer, Answer::kAborted);
 }
 
-TEST(Stock, AnOrderIsJudgedAgainstWhatThoseBeforeItLeft) {
+TEST(Stock, ShortageAccountsForEarlierHolds) {
   Stock stock;
   stock.add("emma", 3);
   stock.add("ulysses", 1);
@@ -92,7 +92,7 @@ TEST(Stock, AnOrderIsJudgedAgainstWhatThoseBeforeItLeft) {
   EXPECT_EQ(stock.shortage(std::vector<Line>{{"emma", 9}, {"walden", 1}}), "unknown_book");
 }
 
-RC_GTEST_PROP(Stock, HoldsThatFitNeverExceedWhatIsFree, ()) {
+RC_GTEST_PROP(Stock, HoldsNeverExceedFreeStock, ()) {
   const auto free = *rc::gen::inRange<int64_t>(0, 20);
   Stock stock;
   stock.add("emma", free);

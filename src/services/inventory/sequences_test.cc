@@ -1,7 +1,10 @@
-// Random call sequences: the SQL must answer and leave rows as the pure table says, and the
-// inventory in memory, which simulators use, must answer as the SQL does. Each order lives through
-// a sequence of its own: Prepare, Commit and Abort in any order and batch, repeated, under fences
-// that rise and fall. BOOKSTORE_SEQUENCES sets how many, BOOKSTORE_SEED replays one run.
+// Model-based test with random call sequences. Store must return the same results and leave the
+// same rows as a model built on decide(). InMemoryInventory, which the simulators use, must return
+// the same results as Store.
+//
+// Each order receives its own sequence of Prepare, Commit and Abort, in random order and batches,
+// with retries and with current and stale fencing tokens. BOOKSTORE_SEQUENCES sets the number of
+// orders, and BOOKSTORE_SEED replays a run.
 #include <cstdlib>
 #include <map>
 #include <set>
@@ -22,11 +25,11 @@ struct ModelRow {
   State state = State::kNone;
   std::string reason;
   uint64_t fence = 0;
-  std::vector<Line> lines;  // merged
+  std::vector<Line> lines;  // One line per book.
   causality::VectorClock clock;
 };
 
-// The pure table and a naive stock, one order at a time.
+// Reference model: applies decide() to a naive stock, one order at a time.
 class Model {
  public:
   explicit Model(std::map<std::string, int64_t> free) : free_(std::move(free)) {}
@@ -49,7 +52,7 @@ class Model {
     move_stock(decision.effect, row.lines);
     causality::Recorder recorder("inventory", row.clock);
     recorder.receive("recv", call.clock);
-    if (decision.next != row.state) recorder.local("moved");
+    if (decision.next != row.state) recorder.local("transition");
     answer.clock = row.clock = recorder.send("reply");
     row.state = decision.next;
     row.fence = fence;
@@ -85,7 +88,7 @@ class Model {
 
 class InventorySequences : public InventoryFixture {
  protected:
-  // What the database has of these orders, in the model's form.
+  // Reads the rows of these orders from the database in the model's representation.
   std::map<std::string, ModelRow> rows_of(const std::vector<OrderCall>& batch) {
     std::vector<std::string> ids;
     for (const OrderCall& call : batch) ids.push_back(call.order_id);
@@ -122,12 +125,12 @@ class InventorySequences : public InventoryFixture {
   }
 };
 
-TEST_F(InventorySequences, SqlAndThePureTableAgree) {
+TEST_F(InventorySequences, StoreAndFakeMatchModel) {
   const uint64_t seed = number_of("BOOKSTORE_SEED", 20261122);
   const uint64_t sequences = number_of("BOOKSTORE_SEQUENCES", 1'000);
   SCOPED_TRACE(absl::StrCat("BOOKSTORE_SEED=", seed, " BOOKSTORE_SEQUENCES=", sequences));
   base::SeededRandom random(seed);
-  constexpr size_t kAtOnce = 24;  // orders that are alive together
+  constexpr size_t kAtOnce = 24;  // Number of concurrently active orders.
   const std::map<std::string, int64_t> stock_of = {{"emma", static_cast<int64_t>(sequences / 2)},
                                                    {"ulysses", 300},
                                                    {"walden", 60},
@@ -171,7 +174,7 @@ TEST_F(InventorySequences, SqlAndThePureTableAgree) {
       last_ask = static_cast<Ask>(random.below(3));
     }
     last_batch = batch;
-    if (random.below(20) == 0) continue;  // the request was lost
+    if (random.below(20) == 0) continue;  // Simulates a lost request.
     const auto answers = ask(last_ask, fence, batch);
     const auto in_memory_answers = in_memory.call(last_ask, fence, batch);
     ASSERT_EQ(in_memory.audit(), "");
@@ -188,7 +191,7 @@ TEST_F(InventorySequences, SqlAndThePureTableAgree) {
       ASSERT_EQ(answers[i].clock.to_json(), expected.clock.to_json());
     }
     ASSERT_NO_FATAL_FAILURE(expect_same_rows(model, batch));
-    // Sequences end at random, in any state.
+    // Ends sequences at random, in any state.
     std::erase_if(alive, [&](const OrderCall& order) {
       if (random.below(8) != 0) return false;
       const auto row = model.rows.find(order.order_id);
@@ -201,14 +204,14 @@ TEST_F(InventorySequences, SqlAndThePureTableAgree) {
     EXPECT_EQ(stock(book).held, model.held(book)) << book;
     EXPECT_EQ(stock(book).sold, model.sold(book)) << book;
   }
-  // Every state is an end, and every answer was given.
+  // Checks coverage: sequences ended in every state, and every result code occurred.
   EXPECT_EQ(ends.size(), 5u);
-  EXPECT_EQ(given.size(), participant::kAnswers.size() - 1) << "nothing is ever pending here";
+  EXPECT_EQ(given.size(), participant::kAnswers.size() - 1) << "expected every result code except pending";
 }
 
-// Found by seed 2169749716: in memory it raised the fence, and the old leader was refused too
-// early.
-TEST_F(InventorySequences, ACallWithoutOrdersLeavesTheFenceWhereItIs) {
+// Regression test for seed 2169749716: an empty batch raised the fencing token of
+// InMemoryInventory, which then rejected the old leader too early.
+TEST_F(InventorySequences, EmptyBatchDoesNotRaiseFencingToken) {
   import({"emma"}, {1});
   InMemoryInventory in_memory({{"emma", 1}});
   const std::vector<OrderCall> orders = {{new_order(), {{"emma", 1}}, {}}};

@@ -6,8 +6,9 @@
 
 namespace bookstore::inventory {
 
-// The gRPC face of the store: bookstore.inventory.v1.Inventory. The orders of a call carry their
-// clocks in the message. All must outlive the server's last call. Before server.start().
+// Registers the gRPC service bookstore.inventory.v1.Inventory, backed by `store`. Each order
+// carries its vector clock in the request message. Call it before server.start(). `store` and
+// `metrics` must outlive the server's last call.
 void add_service(rpc::Server& server, Store& store, telemetry::Registry& metrics);
 
 }  // namespace bookstore::inventory

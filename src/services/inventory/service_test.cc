@@ -14,7 +14,7 @@ namespace {
 
 namespace wire = contracts::inventory;
 
-// The service as the executor sees it: over a socket.
+// Tests the service over a socket, as the executor calls it.
 class InventoryServiceTest : public ::testing::Test {
  protected:
   void SetUp() override {
@@ -48,7 +48,7 @@ class InventoryServiceTest : public ::testing::Test {
   std::unique_ptr<rpc::Client> client_;
 };
 
-TEST_F(InventoryServiceTest, AnswersEachOrderOfAList) {
+TEST_F(InventoryServiceTest, ReturnsOneResultPerOrder) {
   causality::VectorClock clock;
   ASSERT_TRUE(clock.tick("executor-1.1"));
   wire::PrepareRequest prepare;
@@ -80,16 +80,16 @@ TEST_F(InventoryServiceTest, AnswersEachOrderOfAList) {
   const telemetry::CapturedLog log;
   const auto aborted = client_->call_and_wait(wire::kAbort, finish, {.deadline = deadline()});
   ASSERT_TRUE(aborted.ok()) << aborted.status();
-  EXPECT_EQ(aborted->orders(0).state(), contracts::common::PARTICIPANT_STATE_CONTRADICTION);
-  EXPECT_THAT(log.of("contradiction"),
+  EXPECT_EQ(aborted->orders(0).state(), contracts::common::PARTICIPANT_STATE_PROTOCOL_VIOLATION);
+  EXPECT_THAT(log.of("protocol_violation"),
               ::testing::ElementsAre(::testing::HasSubstr(
-                  "order_id=" + finish.orders(0).order_id() + " ask=Abort reason=")));
+                  "order_id=" + finish.orders(0).order_id() + " method=Abort reason=")));
   EXPECT_THAT(metrics_.render(),
               ::testing::HasSubstr(
-                  "bookstore_inventory_answers_total{answer=\"refused\",ask=\"Prepare\"} 1"));
+                  "bookstore_inventory_results_total{method=\"Prepare\",result=\"refused\"} 1"));
 }
 
-TEST_F(InventoryServiceTest, RefusesWhatItCannotRead) {
+TEST_F(InventoryServiceTest, RejectsMalformedVectorClock) {
   wire::FinishRequest finish;
   finish.set_fence(1);
   auto& order = *finish.add_orders();

@@ -26,7 +26,7 @@ void Stock::apply(Effect effect, std::span<const Line> lines) {
       case Effect::kHold: {
         int64_t& free = free_.at(line.book_id);
         free -= line.quantity;
-        BOOKSTORE_CHECK(free >= 0, "held more than is free of ", line.book_id);
+        BOOKSTORE_CHECK(free >= 0, "hold exceeds the free stock of book ", line.book_id);
         delta.held += line.quantity;
         break;
       }

@@ -12,6 +12,9 @@
 
 namespace bookstore::inventory {
 
+// Stock arithmetic for one batch of orders, used by execute_call(). Performs no I/O.
+
+// An order line: a book and its number of copies.
 struct Line {
   std::string book_id;
   int64_t quantity;
@@ -19,25 +22,27 @@ struct Line {
   friend bool operator==(const Line&, const Line&) = default;
 };
 
-// How one book's numbers move.
+// Change of one book's held and sold quantities.
 struct Delta {
   int64_t held = 0;
   int64_t sold = 0;
 };
 
-// The stock of one batch, while its rows are locked: judges orders one after the other, each
-// against what those before it left, and adds up what the batch changes. Pure; one thread.
+// In-memory copy of the stock rows that a batch has locked. Checks each order against the stock
+// that the preceding orders left and accumulates the changes to write. Not thread-safe.
 class Stock {
  public:
-  // Below zero after a count that found fewer than are held.
+  // Adds a book with `free` available copies. `free` is negative if a stock count found fewer
+  // copies than orders hold.
   void add(std::string_view book_id, int64_t free);
 
-  // Empty when every line fits (`free >= quantity`); else `unknown_book` or `out_of_stock`.
+  // Returns an empty string if every line is available (`free >= quantity`), otherwise
+  // "unknown_book" or "out_of_stock".
   std::string_view shortage(std::span<const Line> lines) const;
-  // What the effect does to each line's book. kHold only after shortage() said nothing (CHECKed).
+  // Applies `effect` to the book of each line. kHold requires that shortage() is empty (CHECKed).
   void apply(Effect effect, std::span<const Line> lines);
 
-  // By book id, in the order in which the rows were locked.
+  // Returns the accumulated changes by book id, which is also the lock order.
   const std::map<std::string, Delta, std::less<>>& deltas() const { return deltas_; }
 
  private:
@@ -45,7 +50,7 @@ class Stock {
   std::map<std::string, Delta, std::less<>> deltas_;
 };
 
-// Lines of one book become one line; sorted by book id.
+// Merges lines of the same book and sorts the result by book id.
 std::vector<Line> merge_lines(std::span<const Line> lines);
 
 }  // namespace bookstore::inventory

@@ -23,7 +23,8 @@ using postgres::Transaction;
 constexpr int64_t kQuantityMax = 1'000'000;
 constexpr size_t kLinesMax = 100;
 
-// Raises the fence if this term is new. A call that does not raise it locks nothing here.
+// Raises the highest fencing token if the term is new. Otherwise it matches no row and takes no
+// lock.
 constexpr Statement kRaiseFence{
     "UPDATE inventory.fence SET highest = $1::bigint WHERE highest < $1::bigint"};
 constexpr Statement kLockFence{"SELECT highest FROM inventory.fence FOR SHARE"};
@@ -33,7 +34,7 @@ constexpr Statement kLockOrders{
 constexpr Statement kLockStock{
     "SELECT book_id, free FROM inventory.stock WHERE book_id = ANY ($1::text[]) "
     "ORDER BY book_id FOR UPDATE"};
-// Commit and Abort touch the books of the orders that hold some.
+// Locks the stock rows for Commit and Abort: the books of those orders that hold stock.
 constexpr Statement kLockHeldStock{
     "SELECT book_id, free FROM inventory.stock WHERE book_id = ANY (ARRAY("
     "  SELECT unnest(book_ids) FROM inventory.participant"
@@ -45,9 +46,10 @@ constexpr Statement kMoveStock{
     "FROM unnest($1::text[], $2::bigint[], $3::bigint[]) AS delta (book_id, held, sold) "
     "WHERE stock.book_id = delta.book_id AND stock.book_id = ANY($1::text[]) RETURNING 1) "
     "SELECT inventory.exactly($4::bigint, count(*)) FROM written"};
-// Both move any number of rows, each with its state, fence and clock, in one statement, and none
-// when a higher fence is there; the last parameter says how many, and another number is an error.
-// The lines of an order travel as the text of an array.
+// kInsertOrders and kUpdateOrders write state, fencing token and clock of any number of orders in
+// one statement, and write nothing if a higher fencing token exists. The last parameter is the
+// expected row count; any other count is a serialization failure. The lines of each order are
+// passed as array literals.
 constexpr Statement kInsertOrders{
     "WITH written AS (INSERT INTO inventory.participant "
     "(order_id, state, reason, fence, book_ids, quantities, clock) "
@@ -61,7 +63,7 @@ constexpr Statement kMoveOrders{
     "WITH written AS (UPDATE inventory.participant AS row SET state = moved.to_state, fence = "
     "$1::bigint,"
     "  clock = moved.clock,"
-    // The import asks when copies left the shelf: saying it again does not make it later.
+    // The stock import reads changed_at as the time of sale, so a retry must not advance it.
     "  changed_at = CASE WHEN row.state = moved.to_state THEN row.changed_at ELSE now() END "
     "FROM inventory.fence, unnest($2::text[], $3::text[], $4::text[], $5::bytea[])"
     "  AS moved (order_id, from_state, to_state, clock) "
@@ -78,11 +80,13 @@ absl::Status check_shape(Ask ask, uint64_t fence, const std::vector<OrderCall>& 
   if (ask != Ask::kPrepare) return absl::OkStatus();
   for (const OrderCall& order : orders) {
     if (order.lines.empty() || order.lines.size() > kLinesMax) {
-      return absl::InvalidArgumentError(absl::StrCat("1 to ", kLinesMax, " lines an order"));
+      return absl::InvalidArgumentError(
+          absl::StrCat("order ", order.order_id, " must have 1 to ", kLinesMax, " lines"));
     }
     for (const Line& line : order.lines) {
       if (!base::valid_book_id(line.book_id) || line.quantity < 1 || line.quantity > kQuantityMax) {
-        return absl::InvalidArgumentError("a line is not well formed");
+        return absl::InvalidArgumentError(
+            absl::StrCat("order ", order.order_id, " has a line with an invalid book id or quantity"));
       }
     }
   }
@@ -94,7 +98,7 @@ absl::StatusOr<OrderRow> read_order(const Row& row) {
   const auto state = state_named(row.raw("state"));
   const auto clock = causality::VectorClock::decode(row.bytes("clock"));
   if (!state || !clock) {
-    return absl::DataLossError(absl::StrCat("the row of ", row.text("order_id"), " is damaged"));
+    return absl::DataLossError(absl::StrCat("inventory.participant has an invalid state or clock for order ", row.text("order_id")));
   }
   known.state = *state;
   known.reason = row.text("reason");
@@ -136,7 +140,8 @@ absl::StatusOr<LockedRows> lock_rows(Transaction& transaction, Ask ask, int64_t 
   return locked;
 }
 
-// The rows that a call writes, gathered so that each kind of write is one statement.
+// Collects a call's row writes as column arrays, so that all inserts are one statement and all
+// updates another.
 class OrderWrites {
  public:
   void add(const RowWrite& write) {
@@ -155,8 +160,8 @@ class OrderWrites {
     made_.clocks.push_back({write.row.clock.encode()});
   }
 
-  // Writes the rows and the stock, each of them or nothing: a row that another call made meanwhile
-  // makes the whole transaction start again.
+  // Writes the order rows and the stock changes, and commits. If a concurrent call has inserted one
+  // of the rows, the transaction fails and is retried from the start.
   absl::Status commit(Transaction& transaction, int64_t fence, const Stock& stock) const;
 
  private:
@@ -171,7 +176,7 @@ class OrderWrites {
     std::vector<std::string> order_ids;
     std::vector<std::string_view> states;
     std::vector<std::string> reasons;
-    std::vector<std::string> book_ids, quantities;  // array literals
+    std::vector<std::string> book_ids, quantities;  // Array literals.
     std::vector<Bytes> clocks;
   } made_;
   struct {

@@ -12,21 +12,25 @@
 
 namespace bookstore::inventory {
 
-// The most orders of one call, so that a transaction stays short.
+// The batch size is limited to keep transactions short.
 using participant::kBatchOrdersMax;
 
-// The participant on PostgreSQL: one transaction a call, answered by answer_call() over locked
-// rows. Locks are taken in one order everywhere (fence, orders by id, stock by book id), so calls
-// may wait for one another but never in a circle. Any thread.
+// Store is the inventory participant on PostgreSQL, behind the Inventory gRPC service. Each call is
+// one transaction that locks its rows, runs execute_call() and writes the changes. All calls lock
+// in the same order (fencing token, orders by id, stock by book id), so they cannot deadlock.
+// Thread-safe.
 class Store {
  public:
-  // `host` is our name in the clocks. `pool` outlives the store.
+  // `host` is this service's name in vector clocks. `pool` must outlive the store.
   Store(postgres::Pool& pool, std::string host);
 
-  // The answers in the order of the calls; the same order id twice or a malformed line is
-  // INVALID_ARGUMENT for the whole call. An error status means that nobody knows whether it
-  // happened: ask again, every call is idempotent. A call without orders changes nothing, not even
-  // the fence.
+  // Executes `phase` for `orders` under the fencing token `fence`, and returns one result per
+  // order, in the same order. Blocks on the database. An empty batch changes nothing, not even the
+  // highest fencing token.
+  //
+  // Returns INVALID_ARGUMENT for the whole call if any part is malformed or an order id is
+  // repeated. After any other error the outcome is unknown; calls are idempotent, so the caller
+  // retries.
   absl::StatusOr<std::vector<OrderAnswer>> call(Ask ask, uint64_t fence,
                                                 const std::vector<OrderCall>& orders,
                                                 base::Deadline deadline);

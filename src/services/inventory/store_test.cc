@@ -14,7 +14,7 @@ using ::testing::IsEmpty;
 
 using InventoryTest = InventoryFixture;
 
-TEST_F(InventoryTest, AnOrderHoldsThenTakesItsBooks) {
+TEST_F(InventoryTest, PrepareHoldsAndCommitSellsStock) {
   import({"emma", "ulysses"}, {5, 2});
   const std::string order = new_order();
   EXPECT_EQ(ask_one(Ask::kPrepare, 1, order, {{"ulysses", 2}, {"emma", 1}}), Answer::kPrepared);
@@ -24,7 +24,7 @@ TEST_F(InventoryTest, AnOrderHoldsThenTakesItsBooks) {
   EXPECT_EQ(stock("ulysses"), (StockRow{2, 0, 2, 0}));
 }
 
-TEST_F(InventoryTest, AnAbortedOrderGivesItsBooksBack) {
+TEST_F(InventoryTest, AbortReleasesHeldStock) {
   import({"emma"}, {5});
   const std::string order = new_order();
   EXPECT_EQ(ask_one(Ask::kPrepare, 1, order, {{"emma", 3}}), Answer::kPrepared);
@@ -32,7 +32,7 @@ TEST_F(InventoryTest, AnAbortedOrderGivesItsBooksBack) {
   EXPECT_EQ(stock("emma"), (StockRow{5, 0, 0, 5}));
 }
 
-TEST_F(InventoryTest, ABatchJudgesEachOrderAgainstWhatThoseBeforeItLeft) {
+TEST_F(InventoryTest, BatchChecksEachOrderAgainstRemainingStock) {
   import({"emma"}, {4});
   const auto answers = ask(Ask::kPrepare, 1,
                            {{new_order(), {{"emma", 3}}, {}},
@@ -47,7 +47,7 @@ TEST_F(InventoryTest, ABatchJudgesEachOrderAgainstWhatThoseBeforeItLeft) {
   EXPECT_EQ(stock("emma"), (StockRow{4, 4, 0, 0}));
 }
 
-TEST_F(InventoryTest, ARefusalIsStoredEvenIfStockComesLater) {
+TEST_F(InventoryTest, RefusedOrderStaysRefusedAfterRestock) {
   import({"emma"}, {0});
   const std::string order = new_order();
   EXPECT_EQ(ask_one(Ask::kPrepare, 1, order), Answer::kRefused);
@@ -58,7 +58,7 @@ TEST_F(InventoryTest, ARefusalIsStoredEvenIfStockComesLater) {
   EXPECT_EQ(stock("emma"), (StockRow{10, 0, 0, 10}));
 }
 
-TEST_F(InventoryTest, AbortBeforePrepareWins) {
+TEST_F(InventoryTest, PrepareAfterAbortHoldsNothing) {
   import({"emma"}, {5});
   const std::string order = new_order();
   EXPECT_EQ(ask_one(Ask::kAbort, 1, order), Answer::kAborted);
@@ -67,7 +67,7 @@ TEST_F(InventoryTest, AbortBeforePrepareWins) {
   EXPECT_EQ(stock("emma"), (StockRow{5, 0, 0, 5}));
 }
 
-TEST_F(InventoryTest, AnOlderLeaderHasNoEffectOnAnyOrder) {
+TEST_F(InventoryTest, StaleFencingTokenHasNoEffect) {
   import({"emma"}, {5});
   const std::string known = new_order();
   EXPECT_EQ(ask_one(Ask::kPrepare, 3, known), Answer::kPrepared);
@@ -82,7 +82,7 @@ TEST_F(InventoryTest, AnOlderLeaderHasNoEffectOnAnyOrder) {
             7);
 }
 
-TEST_F(InventoryTest, TheOrdersClockLivesInItsRow) {
+TEST_F(InventoryTest, VectorClockPersistsAcrossCalls) {
   import({"emma"}, {5});
   const std::string order = new_order();
   causality::Recorder leader("executor-1.1");
@@ -92,8 +92,8 @@ TEST_F(InventoryTest, TheOrdersClockLivesInItsRow) {
   EXPECT_THAT(texts, ElementsAre("recv Prepare", "prepared", "send Prepare reply"));
   EXPECT_EQ(reply.clock.to_json(), "{\"executor-1.1\":1, \"inventory\":3}");
 
-  // The same answer again is two more events; a leader that never heard the first reply still
-  // hears of all of them.
+  // A retry adds two events (receive and send). The returned clock also covers the events of the
+  // first call, in case its reply was lost.
   reply = ask(Ask::kPrepare, 1, {{order, {{"emma", 1}}, leader.send("send Prepare")}})[0];
   EXPECT_EQ(reply.clock.to_json(), "{\"executor-1.1\":2, \"inventory\":5}");
   EXPECT_EQ(reply.events.size(), 2u);
@@ -106,7 +106,7 @@ TEST_F(InventoryTest, TheOrdersClockLivesInItsRow) {
   EXPECT_THAT(stale.events, IsEmpty());
 }
 
-TEST_F(InventoryTest, MalformedCallsAreRefusedWhole) {
+TEST_F(InventoryTest, RejectsMalformedCallEntirely) {
   import({"emma"}, {5});
   const std::string order = new_order();
   const auto refused = [&](Ask what, uint64_t fence, const std::vector<OrderCall>& orders) {
@@ -123,7 +123,7 @@ TEST_F(InventoryTest, MalformedCallsAreRefusedWhole) {
   EXPECT_EQ(stock("emma"), (StockRow{5, 0, 0, 5}));
 }
 
-TEST_F(InventoryTest, AnImportIsACountOfTheShelf) {
+TEST_F(InventoryTest, ImportTreatsQuantityAsShelfCount) {
   EXPECT_EQ(import({"emma", "walden"}, {10, 0}), 2);
   EXPECT_EQ(import({"emma", "walden"}, {10, 0}), 0);
   const std::string sold = new_order();
@@ -132,11 +132,11 @@ TEST_F(InventoryTest, AnImportIsACountOfTheShelf) {
   EXPECT_EQ(ask_one(Ask::kCommit, 1, sold), Answer::kCommitted);
   EXPECT_EQ(ask_one(Ask::kPrepare, 1, held, {{"emma", 2}}), Answer::kPrepared);
 
-  EXPECT_EQ(import({"emma", "walden"}, {10, 0}), 0);  // the same file after sales
+  EXPECT_EQ(import({"emma", "walden"}, {10, 0}), 0);  // Reimports the same file after sales.
   EXPECT_EQ(stock("emma"), (StockRow{10, 2, 4, 4}));
-  EXPECT_EQ(import({"emma"}, {13}), 1);  // thirteen stand there, two of them held
+  EXPECT_EQ(import({"emma"}, {13}), 1);  // Thirteen on the shelf, two of them held.
   EXPECT_EQ(stock("emma"), (StockRow{17, 2, 4, 11}));
-  EXPECT_EQ(import({"emma"}, {1}), 1);  // one is missing
+  EXPECT_EQ(import({"emma"}, {1}), 1);  // One copy fewer than is held.
   EXPECT_EQ(stock("emma"), (StockRow{5, 2, 4, -1}));
   EXPECT_EQ(ask_one(Ask::kPrepare, 1, new_order()), Answer::kRefused);
   EXPECT_EQ(ask_one(Ask::kAbort, 1, held), Answer::kAborted);
@@ -144,7 +144,7 @@ TEST_F(InventoryTest, AnImportIsACountOfTheShelf) {
   EXPECT_EQ(sql({"SELECT count(*) AS n FROM inventory.published_audit"})[0].int64("n"), 0);
 }
 
-TEST_F(InventoryTest, SayingAgainThatAnOrderIsSoldDoesNotSellItLater) {
+TEST_F(InventoryTest, RepeatedCommitKeepsTimeOfSale) {
   import({"emma"}, {5});
   const std::string order = new_order();
   ask_one(Ask::kPrepare, 1, order);
@@ -155,11 +155,11 @@ TEST_F(InventoryTest, SayingAgainThatAnOrderIsSoldDoesNotSellItLater) {
   EXPECT_EQ(sql(sold_at)[0].text("at"), first);
 }
 
-TEST_F(InventoryTest, TheDatabaseItselfRefusesWhatTheTableForbids) {
+TEST_F(InventoryTest, DatabaseRejectsIllegalTransitions) {
   const std::vector<std::string> states = {"prepared", "refused", "committed", "aborted"};
   for (const std::string& from : states) {
     for (const std::string& to : states) {
-      // A move is legal if some ask makes it, or if it is none.
+      // A transition is legal if it keeps the state or if some phase produces it.
       bool legal = from == to;
       for (const Ask what : {Ask::kPrepare, Ask::kCommit, Ask::kAbort}) {
         legal = legal || name_of(decide(*state_named(from), what, "").next) == to;
@@ -181,7 +181,7 @@ TEST_F(InventoryTest, TheDatabaseItselfRefusesWhatTheTableForbids) {
   }
 }
 
-TEST_F(InventoryTest, ABatchIsOneTransaction) {
+TEST_F(InventoryTest, BatchIsOneTransaction) {
   import({"emma"}, {100});
   std::vector<OrderCall> batch(kBatchOrdersMax);
   for (OrderCall& order : batch) order = {new_order(), {{"emma", 1}}, {}};
@@ -196,7 +196,7 @@ TEST_F(InventoryTest, ABatchIsOneTransaction) {
   EXPECT_EQ(stock("emma"), (StockRow{100, 0, 32, 68}));
 }
 
-TEST_F(InventoryTest, ManyCallersNeverSellTwiceNorWaitInACircle) {
+TEST_F(InventoryTest, ConcurrentCallsNeitherOversellNorDeadlock) {
   constexpr int kThreads = 6;
   constexpr int kRounds = 40;
   const std::vector<std::string> books = {"a", "b", "c", "d", "e"};
@@ -230,7 +230,7 @@ TEST_F(InventoryTest, ManyCallersNeverSellTwiceNorWaitInACircle) {
   }
   for (auto& thread : threads) thread.join();
   EXPECT_EQ(failures, 0);
-  // What the rows of the orders say is what the stock says.
+  // The stock totals must match the order rows.
   const auto wrong =
       sql({"SELECT count(*) AS n FROM inventory.stock s WHERE held <> 0 OR free + sold <> 100 OR "
            "sold <> (SELECT coalesce(sum(line.quantity), 0) FROM inventory.participant p,"
@@ -239,7 +239,7 @@ TEST_F(InventoryTest, ManyCallersNeverSellTwiceNorWaitInACircle) {
   EXPECT_EQ(wrong[0].int64("n"), 0);
 }
 
-TEST_F(InventoryTest, FiveHundredBuyersOfFiftyCopies) {
+TEST_F(InventoryTest, FiveHundredBuyersHoldExactlyFiftyCopies) {
   constexpr int kThreads = 8;
   constexpr int kBuyers = 500;
   import({"emma", "walden"}, {50, 10'000});
@@ -251,7 +251,7 @@ TEST_F(InventoryTest, FiveHundredBuyersOfFiftyCopies) {
       base::SeededRandom random(static_cast<uint64_t>(t) + 7);
       start.arrive_and_wait();
       for (;;) {
-        // Batches of every size, their lines in either order.
+        // Varies the batch size and the order of the lines.
         const int size = static_cast<int>(1 + random.below(kBatchOrdersMax));
         const int first = next.fetch_add(size);
         if (first >= kBuyers) return;
@@ -279,8 +279,8 @@ TEST_F(InventoryTest, FiveHundredBuyersOfFiftyCopies) {
   EXPECT_EQ(stock("emma"), (StockRow{50, 50, 0, 0}));
   const auto wrong = sql({"SELECT count(*) AS n FROM inventory.published_audit"});
   EXPECT_EQ(wrong[0].int64("n"), 0);
-  // in_transaction would hide a deadlock by trying again; the server counts them, session by
-  // session.
+  // in_transaction() retries after a deadlock and would hide it, so check the server's deadlock
+  // counter. Each session must flush its statistics first.
   std::vector<postgres::Lease> sessions;
   for (int t = 0; t < kThreads; ++t) {
     auto session = pool_->acquire(deadline());
@@ -295,7 +295,7 @@ TEST_F(InventoryTest, FiveHundredBuyersOfFiftyCopies) {
   EXPECT_EQ(deadlocks[0].int64("n"), 0);
 }
 
-TEST_F(InventoryTest, TheSameNewOrderFromTwoLeadersIsDoneOnce) {
+TEST_F(InventoryTest, ConcurrentPrepareFromTwoLeadersHoldsOnce) {
   import({"emma"}, {1'000});
   for (int round = 0; round < 30; ++round) {
     const std::string order = new_order();

@@ -1,4 +1,4 @@
-// The API as a client sees it, over a real socket.
+// End-to-end tests of the HTTP API over a real socket.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -36,7 +36,7 @@ class HttpApiTest : public ApiTest {
   std::optional<http::Client> client_;
 };
 
-TEST_F(HttpApiTest, AnAcceptedOrderCanBeReadWhereLocationSays) {
+TEST_F(HttpApiTest, AcceptedOrderIsReadableAtLocation) {
   const http::Response accepted = checkout(cart());
   ASSERT_EQ(accepted.status, 202) << accepted.body;
   EXPECT_EQ(accepted.headers.get("Retry-After"), "1");
@@ -54,7 +54,7 @@ TEST_F(HttpApiTest, AnAcceptedOrderCanBeReadWhereLocationSays) {
             304);
 }
 
-TEST_F(HttpApiTest, TheSameKeyGivesTheSameBytes) {
+TEST_F(HttpApiTest, SameIdempotencyKeyReplaysIdenticalResponse) {
   const http::Response first = checkout(cart(), kKey);
   const http::Response again = checkout(cart(), kKey);
   EXPECT_EQ(first.body, again.body);
@@ -68,13 +68,13 @@ TEST_F(HttpApiTest, TheSameKeyGivesTheSameBytes) {
   json::Object other = cart();
   other["shipping_class"] = "economy";
   const http::Response reused = checkout(other, kKey);
-  EXPECT_EQ(reused.status, 409) << "nobody knows yet whether the first is sold";
+  EXPECT_EQ(reused.status, 409) << "the outcome of the first order is still unknown";
   EXPECT_THAT(reused.body, HasSubstr("\"code\":\"in_progress\""));
 }
 
-// The first answer of a shopper nobody knows names them from then on, and nothing that is kept
-// does.
-TEST_F(HttpApiTest, TheTokenOfAnOrderIsItsShoppersAndIsKeptNowhere) {
+// The response to a new shopper's first checkout carries the token that identifies the shopper from
+// then on. The token must not be stored or logged.
+TEST_F(HttpApiTest, CustomerTokenIdentifiesShopperAndIsNeverStored) {
   std::mutex mutex;
   std::string log;
   telemetry::set_log_sink([&](const std::string& line) {
@@ -95,9 +95,9 @@ TEST_F(HttpApiTest, TheTokenOfAnOrderIsItsShoppersAndIsKeptNowhere) {
   ASSERT_TRUE(customer_of(token).has_value()) << token;
   EXPECT_EQ(customer_of(token_of(second)), customer_of(token));
   EXPECT_NE(customer_of(token_of(third)), customer_of(token))
-      << "the same address without the token is nobody we know";
-  EXPECT_EQ(forged.status, 202) << "whoever has lost their token may still buy";
-  EXPECT_NE(customer_of(token_of(forged)), customer_of(token)) << "as somebody new";
+      << "the same address without the token is a new customer";
+  EXPECT_EQ(forged.status, 202) << "an invalid token must not block a checkout";
+  EXPECT_NE(customer_of(token_of(forged)), customer_of(token)) << "an invalid token yields a new customer";
   EXPECT_EQ(sql("SELECT DISTINCT customer_id FROM orders.orders").rows(), 3u);
 
   const std::string signature = token.substr(token.rfind('.') + 1);
@@ -112,8 +112,8 @@ TEST_F(HttpApiTest, TheTokenOfAnOrderIsItsShoppersAndIsKeptNowhere) {
   EXPECT_THAT(send("GET", "/v1/orders/" + id_of(second)).body, Not(HasSubstr("customer_token")));
 }
 
-// A client that lost the answer may have lost the token, too, or got another one meanwhile.
-TEST_F(HttpApiTest, AReplayGivesTheSameTokenWhateverTokenItCameWith) {
+// A client that lost the response may also have lost its token, or obtained another one since.
+TEST_F(HttpApiTest, ReplayReturnsOriginalTokenRegardlessOfAuthorization) {
   const http::Response first = checkout(cart(), "the-key-of-one-0001");
   const http::Response other = checkout(cart(), "the-key-of-two-0001");
   for (const std::string& authorization : {std::string(), "Bearer " + token_of(other)}) {
@@ -123,7 +123,7 @@ TEST_F(HttpApiTest, AReplayGivesTheSameTokenWhateverTokenItCameWith) {
   }
 }
 
-TEST_F(HttpApiTest, APriceIsTheCataloguesAndAnotherTotalIsAConflict) {
+TEST_F(HttpApiTest, ExpectedTotalMismatchReturns409) {
   json::Object body = cart();
   body["expected_total"] = {{"currency", "EUR"}, {"minor", 1}};
   const http::Response conflict = checkout(body);
@@ -133,14 +133,14 @@ TEST_F(HttpApiTest, APriceIsTheCataloguesAndAnotherTotalIsAConflict) {
   EXPECT_EQ(checkout(body).status, 202);
 }
 
-TEST_F(HttpApiTest, WithoutAKeyNothingIsOrdered) {
+TEST_F(HttpApiTest, MissingIdempotencyKeyReturns400) {
   const http::Response response = send("POST", "/v1/checkout", {}, json::write(cart()));
   EXPECT_EQ(response.status, 400);
   EXPECT_THAT(response.body, HasSubstr("\"code\":\"idempotency_key_missing\""));
   EXPECT_EQ(sql("SELECT 1 FROM orders.orders").rows(), 0u);
 }
 
-TEST_F(HttpApiTest, FraudHearsOfACardThatWasRefusedAndOfNothingElse) {
+TEST_F(HttpApiTest, OnlyCardDeclinesAreReportedToFraud) {
   std::promise<std::string> told;
   platform_->services.set([&](checkout::FakeServices::Answers& answers) {
     answers.report = [&](rpc::ServerCall&, const contracts::fraud::ReportRequest& request) {
@@ -161,7 +161,7 @@ TEST_F(HttpApiTest, FraudHearsOfACardThatWasRefusedAndOfNothingElse) {
   EXPECT_EQ(order_id.get(), refused);
 }
 
-TEST_F(HttpApiTest, TheCardIsInNoLogLineAndNoRow) {
+TEST_F(HttpApiTest, CardNumberIsNeverLoggedOrStored) {
   std::mutex mutex;
   std::string log;
   telemetry::set_log_sink([&](const std::string& line) {
@@ -179,7 +179,7 @@ TEST_F(HttpApiTest, TheCardIsInNoLogLineAndNoRow) {
       return absl::UnavailableError("the vault is down");
     };
   });
-  EXPECT_EQ(checkout(cart(), "no vault").status, 400);  // a blank is not for keys
+  EXPECT_EQ(checkout(cart(), "no vault").status, 400);  // Keys must not contain spaces.
   EXPECT_EQ(checkout(cart(), "the-key-of-no-vault-0001").status, 503);
   telemetry::set_log_sink(nullptr);
 
@@ -194,13 +194,13 @@ TEST_F(HttpApiTest, TheCardIsInNoLogLineAndNoRow) {
   }
 }
 
-TEST_F(HttpApiTest, BooksAreListedAndMetricsCountIt) {
+TEST_F(HttpApiTest, ServesBooksAndCountsRequestsInMetrics) {
   EXPECT_THAT(send("GET", "/v1/books").body, HasSubstr("\"title\":\"Dune\""));
   EXPECT_EQ(send("GET", "/v1/books/dune").status, 200);
   EXPECT_EQ(send("GET", "/v1/books/emma").status, 404);
   EXPECT_EQ(send("GET", "/v1/books?cursor=never-given").status, 400);
   EXPECT_EQ(send("GET", "/v1/books/dune/similar").status, 200);
-  // The service behind has no vectors here, so words alone do.
+  // The fake suggestions service has no vectors, so the search uses keywords only.
   const http::Response found = send("GET", "/v1/books?q=D%C3%BAne&in_stock=false");
   EXPECT_EQ(found.status, 200);
   EXPECT_THAT(found.body, HasSubstr("\"title\":\"Dune\""));
@@ -215,19 +215,19 @@ TEST_F(HttpApiTest, BooksAreListedAndMetricsCountIt) {
       HasSubstr("bookstore_http_requests_total{route=\"/v1/books/{id}\",status=\"404\"} 1"));
 }
 
-TEST_F(HttpApiTest, ADatabaseBelongsToOnePlatformKey) {
+TEST_F(HttpApiTest, PlatformKeyCheckRejectsDifferentKey) {
   sql("TRUNCATE payment.key_check");
   const crypto::Secret other(std::string(32, 'o'));
   EXPECT_TRUE(check_platform_key(platform_->backends.pool, platform_->key).ok())
-      << "the first leaves its own";
+      << "the first check stores the key's check value";
   EXPECT_TRUE(check_platform_key(platform_->backends.pool, platform_->key).ok());
   EXPECT_EQ(check_platform_key(platform_->backends.pool, other).code(),
             absl::StatusCode::kFailedPrecondition);
   sql("TRUNCATE payment.key_check");
 }
 
-// Another orchestrator rejects the order; this one hears of it through the database.
-TEST_F(HttpApiTest, AWaitHearsOfAnOrderThatAnotherOrchestratorRejected) {
+// Another orchestrator rejects the order; this one is notified through the database.
+TEST_F(HttpApiTest, LongPollSeesRejectionByAnotherOrchestrator) {
   const std::string id = order_in_review();
   await_news();
   std::thread other([&] {

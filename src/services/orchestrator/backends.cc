@@ -5,7 +5,9 @@
 namespace bookstore::orchestrator {
 namespace {
 
-constexpr int kNewOrders = 8;  // niceness: accepted orders go first (platform/service_specs.cc)
+// Nice value of the checkout threads, so that accepted orders get the CPU before new ones (see
+// platform/service_specs.cc).
+constexpr int kNewOrders = 8;
 
 }  // namespace
 

@@ -13,16 +13,20 @@
 
 namespace bookstore::orchestrator {
 
-// All that stands behind the routes of one process, made from its options. What is named first ends
-// last: others use it.
+// Owns the pools, stores, clients and background tasks behind the routes of one orchestrator
+// process. Created by main() and by the test platform.
+//
+// The member order matters: later members use earlier ones, which are destroyed last.
 struct Backends {
-  // The other arguments outlive this.
+  // `readiness`, `clock`, `random` and `platform_key` must outlive this object. If `admin_token` is
+  // null, the admin routes are disabled.
   Backends(const Options& options, const crypto::Secret& platform_key,
            std::shared_ptr<const AdminToken> admin_token, const process::Readiness& readiness,
            const base::Clock& clock, base::Random& random);
-  // Nobody waits any more and no stream goes on: before the server drains.
+  // Ends all long polls and event streams. Call it before the HTTP server drains.
   void stop_waits();
-  // Their counters and levels on /metrics.
+  // Registers the counters and gauges of the members. `metrics` must not be rendered after this
+  // object is destroyed.
   void export_metrics(telemetry::Registry& metrics);
 
   postgres::Pool pool, searches;

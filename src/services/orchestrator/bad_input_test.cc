@@ -1,5 +1,5 @@
-// Whatever arrives over HTTP gets one clear answer, and the next client is served as before:
-// bytes over a socket, the real listener and all routes, with nothing behind them.
+// Checks that every malformed request gets exactly one error response and that the server stays
+// healthy. Sends raw bytes to the real listener with all routes and no database.
 #include <arpa/inet.h>
 #include <gtest/gtest.h>
 #include <poll.h>
@@ -18,7 +18,7 @@ constexpr char kGood[] =
     R"("card":{"number":"4242424242424242","expiry_month":12,"expiry_year":2030,"cvc":"123"},)"
     R"("shipping_class":"standard"})";
 
-// The good body with one piece of it replaced.
+// Returns the valid body with the first occurrence of `piece` replaced.
 std::string with(const std::string& piece, const std::string& other) {
   std::string body = kGood;
   const size_t at = body.find(piece);
@@ -68,19 +68,19 @@ std::vector<Case> json_cases() {
   const auto malformed = [&](const std::string& what, const std::string& body) {
     cases.push_back({"JSON: " + what, post(body), 400, "malformed_json"});
   };
-  malformed("nothing", "");
-  malformed("blanks", "  \n");
-  malformed("cut off", std::string(kGood).substr(0, 100));
-  malformed("an open object", "{");
-  malformed("an open string", R"({"items)");
-  malformed("a comma too many", R"({"items":[],})");
-  malformed("a comma too few", R"({"a":1 "b":2})");
+  malformed("empty body", "");
+  malformed("whitespace only", "  \n");
+  malformed("truncated", std::string(kGood).substr(0, 100));
+  malformed("an unterminated object", "{");
+  malformed("an unterminated string", R"({"items)");
+  malformed("a trailing comma", R"({"items":[],})");
+  malformed("a missing comma", R"({"a":1 "b":2})");
   malformed("a missing value", R"({"a":})");
   malformed("a name without quotes", "{items:[]}");
   malformed("single quotes", "{'items':[]}");
   malformed("a comment", "{/* a */}");
   malformed("two documents", "{}{}");
-  malformed("text behind it", std::string(kGood) + "x");
+  malformed("trailing text", std::string(kGood) + "x");
   malformed("NaN", with("2}", "NaN}"));
   malformed("Infinity", with("2}", "Infinity}"));
   malformed("a leading zero", with("2}", "02}"));
@@ -105,8 +105,8 @@ std::vector<Case> json_cases() {
   malformed("a raw line feed in a string", with("Ada", "A\nda"));
   malformed("a raw NUL in a string", with("Ada", std::string("A\0da", 4)));
   malformed("NUL alone", std::string("\0", 1));
-  malformed("a byte that is no UTF-8", with("Ada", "\xff"));
-  malformed("a cut off character", with("Ada", "\xc3"));
+  malformed("an invalid UTF-8 byte", with("Ada", "\xff"));
+  malformed("a truncated UTF-8 sequence", with("Ada", "\xc3"));
   malformed("an overlong slash", with("Ada", "\xc0\xaf"));
   malformed("a surrogate in UTF-8", with("Ada", "\xed\xa0\x80"));
   malformed("beyond U+10FFFF", with("Ada", "\xf4\x90\x80\x80"));
@@ -150,13 +150,13 @@ std::vector<Case> field_cases() {
   wrong("a book id with SQL", with("bk_0001", "x'; DROP TABLE orders.orders; --"));
   wrong("a book id with NUL", with("bk_0001", R"(b\u0000k)"));
   wrong("a book id of 65 letters", with("bk_0001", std::string(65, 'b')));
-  wrong("a price of the client's", with("2}", R"(2,"price":1})"));
+  wrong("a client-supplied price", with("2}", R"(2,"price":1})"));
   wrong("a negative total",
         with(R"("shipping_class")",
              R"("expected_total":{"currency":"EUR","minor":-1},"shipping_class")"));
   wrong("a total without a currency",
         with(R"("shipping_class")", R"("expected_total":{"minor":1},"shipping_class")"));
-  wrong("a total in a sign",
+  wrong("a currency symbol instead of a code",
         with(R"("shipping_class")",
              R"("expected_total":{"currency":"€","minor":1},"shipping_class")"));
   wrong("an unknown field", with(R"("shipping_class")", R"("coupon":"X","shipping_class")"));
@@ -211,7 +211,7 @@ std::vector<Case> http_cases() {
       {"no body at all", request("POST /v1/checkout", json), 400, "malformed_json"},
       {"a body of 65,537 bytes", post(std::string(65'537, ' ')), 413, "body_too_large"},
       {"a body of a megabyte", post(std::string(1 << 20, ' ')), 413, "body_too_large"},
-      {"a promise of 2^63 bytes",
+      {"a Content-Length of 2^63",
        request("POST /v1/checkout", json + "Content-Length: 9223372036854775808\r\n"), 413,
        "body_too_large"},
       {"a header block of 9 KiB",
@@ -226,21 +226,21 @@ std::vector<Case> http_cases() {
       {"PUT of a book", request("PUT /v1/books/b"), 405, "method_not_allowed"},
       {"PATCH of the books", request("PATCH /v1/books"), 405, "method_not_allowed"},
       {"TRACE", request("TRACE /v1/books"), 405, "method_not_allowed"},
-      {"a method of no RFC", request("FROBNICATE /v1/books"), 405, "method_not_allowed"},
-      {"a method in small letters", request("get /v1/books"), 405, "method_not_allowed"},
+      {"an unknown method", request("FROBNICATE /v1/books"), 405, "method_not_allowed"},
+      {"a lower-case method", request("get /v1/books"), 405, "method_not_allowed"},
       {"an unknown path", request("GET /v1/nothing"), 404, "no_such_route"},
       {"a path in capitals", request("GET /V1/BOOKS"), 404, "no_such_route"},
-      {"a slash too many", request("GET /v1/books/"), 404, "no_such_route"},
+      {"a trailing slash", request("GET /v1/books/"), 404, "no_such_route"},
       {"two slashes", request("GET //v1/books"), 404, "no_such_route"},
-      {"a path upwards", request("GET /../../etc/passwd"), 404, "no_such_route"},
-      {"a path upwards from a route", request("GET /v1/books/../../metrics"), 404, "no_such_route"},
-      {"a hidden path upwards", request("GET /v1/books/%2e%2e%2f%2e%2e%2fetc%2fpasswd"), 404,
+      {"path traversal", request("GET /../../etc/passwd"), 404, "no_such_route"},
+      {"path traversal from a route", request("GET /v1/books/../../metrics"), 404, "no_such_route"},
+      {"percent-encoded path traversal", request("GET /v1/books/%2e%2e%2f%2e%2e%2fetc%2fpasswd"), 404,
        "no_such_book"},
       {"NUL in a path", request("GET /v1/books/b%00"), 404, "no_such_book"},
       {"a line feed in a path", request("GET /v1/orders/ord_1%0d%0aX:y"), 404, "no_such_order"},
       {"half an escape in a path", request("GET /v1/books/%4"), 400, "malformed_request"},
       {"a broken escape in a query", request("GET /v1/books?limit=%zz"), 400, "malformed_request"},
-      {"an order id that is none", request("GET /v1/orders/1"), 404, "no_such_order"},
+      {"a malformed order id", request("GET /v1/orders/1"), 404, "no_such_order"},
       {"absolute-form of an unknown path", request("GET http://other.example/x"), 404,
        "no_such_route"},
       {"absolute-form with a password", request("GET http://u:p@shop.example/v1/books"), 400,
@@ -248,7 +248,7 @@ std::vector<Case> http_cases() {
       {"absolute-form of another scheme", request("GET ftp://shop.example/"), 400,
        "malformed_request"},
       {"authority-form", request("CONNECT shop.example:443"), 400, "malformed_request"},
-      {"the asterisk of GET", request("GET *"), 400, "malformed_request"},
+      {"asterisk-form with GET", request("GET *"), 400, "malformed_request"},
       {"a fragment", request("GET /v1/books#a"), 400, "malformed_request"},
       {"a relative target", request("GET v1/books"), 400, "malformed_request"},
       {"no host", "GET /v1/books HTTP/1.1\r\n\r\n", 400, "malformed_request"},
@@ -272,7 +272,7 @@ std::vector<Case> http_cases() {
       {"chunks within gzip",
        request("POST /v1/checkout", json + "Transfer-Encoding: gzip, chunked\r\n"), 400,
        "malformed_request"},
-      {"an encoding behind the chunks",
+      {"an encoding after chunked",
        request("POST /v1/checkout", json + "Transfer-Encoding: chunked, gzip\r\n"), 400,
        "malformed_request"},
       {"a blank before the colon", post(good, "Transfer-Encoding : chunked\r\n"), 400,
@@ -283,23 +283,23 @@ std::vector<Case> http_cases() {
        "malformed_request"},
       {"NUL in a header", request("GET /v1/books", std::string("A: b\0c\r\n", 8)), 400,
        "malformed_request"},
-      {"a chunk's size that is no number", chunked("zz\r\n"), 400, "malformed_request"},
+      {"a non-numeric chunk size", chunked("zz\r\n"), 400, "malformed_request"},
       {"a chunk's size with a sign", chunked("-1\r\n"), 400, "malformed_request"},
       {"a chunk's size beyond 2^64", chunked("FFFFFFFFFFFFFFFFF\r\n"), 400, "malformed_request"},
-      {"a chunk without its end", chunked("1\r\nab\r\n"), 400, "malformed_request"},
-      {"a chunk's endless extension", chunked("1;" + std::string(2'000, 'e') + "\r\n"), 400,
+      {"an unterminated chunk", chunked("1\r\nab\r\n"), 400, "malformed_request"},
+      {"an oversized chunk extension", chunked("1;" + std::string(2'000, 'e') + "\r\n"), 400,
        "malformed_request"},
       {"chunks beyond 64 KiB", chunked("10001\r\n" + std::string(65'537, ' ') + "\r\n0\r\n\r\n"),
        413, "body_too_large"},
       {"two keys", post(good, "Idempotency-Key: a\r\nIdempotency-Key: b\r\n"), 400,
        "malformed_request"},
-      {"an expectation of another kind", post(good, "Expect: payment\r\n"), 417,
+      {"an unsupported Expect header", post(good, "Expect: payment\r\n"), 417,
        "expectation_failed"},
       {"only HTML is accepted", post(good, "Accept: text/html\r\n"), 406, "not_acceptable"},
       {"JSON is not accepted", request("GET /v1/books", "Accept: */*, application/json;q=0\r\n"),
        406, "not_acceptable"},
-      {"a limit of nothing", request("GET /v1/books?limit=0"), 400, "invalid_parameter"},
-      {"a limit that is no number", request("GET /v1/books?limit=ten"), 400, "invalid_parameter"},
+      {"a limit of zero", request("GET /v1/books?limit=0"), 400, "invalid_parameter"},
+      {"a non-numeric limit", request("GET /v1/books?limit=ten"), 400, "invalid_parameter"},
       {"a limit beyond 2^64", request("GET /v1/books?limit=99999999999999999999"), 400,
        "invalid_parameter"},
       {"an operator without a token", request("GET /admin/v1/orders"), 401, "token_missing"},
@@ -312,10 +312,10 @@ std::vector<Case> http_cases() {
 class BadInputTest : public ::testing::Test {
  protected:
   ~BadInputTest() override {
-    EXPECT_EQ(platform_.backends.runner.counters().started, 0u) << "something bad was ordered";
+    EXPECT_EQ(platform_.backends.runner.counters().started, 0u) << "an invalid request started a checkout";
   }
 
-  // What the server answers, until it closes.
+  // Sends `bytes` and returns everything that the server writes before it closes the connection.
   std::string send(const std::string& bytes) {
     const int fd = socket(AF_INET, SOCK_STREAM, 0);
     sockaddr_in address{.sin_family = AF_INET, .sin_port = htons(static_cast<uint16_t>(port_))};
@@ -323,7 +323,7 @@ class BadInputTest : public ::testing::Test {
     EXPECT_EQ(connect(fd, reinterpret_cast<sockaddr*>(&address), sizeof address), 0);
     for (size_t sent = 0; sent < bytes.size();) {
       const ssize_t took = ::send(fd, bytes.data() + sent, bytes.size() - sent, MSG_NOSIGNAL);
-      if (took <= 0) break;  // it has said enough
+      if (took <= 0) break;  // The server has closed the connection.
       sent += static_cast<size_t>(took);
     }
     shutdown(fd, SHUT_WR);
@@ -347,11 +347,11 @@ class BadInputTest : public ::testing::Test {
     const size_t end = answer.find("\r\n\r\n");
     ASSERT_NE(end, std::string::npos) << answer;
     const auto body = json::parse(std::string_view(answer).substr(end + 4));
-    ASSERT_TRUE(body.ok() && body->is_object()) << answer;  // one answer and nothing behind it
+    ASSERT_TRUE(body.ok() && body->is_object()) << answer;  // Exactly one response.
     EXPECT_EQ(std::string(body->at("code").as_string()), bad.code) << answer;
     EXPECT_EQ(body->at("status").as_int64(), bad.status);
-    // All of its middle: ids are random digits, and four of them may be the same by chance.
-    EXPECT_EQ(answer.find("42424242"), std::string::npos) << "it tells the card number";
+    // Searches for eight digits, because four could occur in a random id by chance.
+    EXPECT_EQ(answer.find("42424242"), std::string::npos) << "the response leaks the card number";
     const std::string healthy = send(request("GET /healthz", "Connection: close\r\n"));
     EXPECT_EQ(healthy.substr(0, 12), "HTTP/1.1 200");
   }
@@ -361,15 +361,15 @@ class BadInputTest : public ::testing::Test {
   const int port_ = platform_.listen();
 };
 
-TEST_F(BadInputTest, WhatIsNoJson) {
+TEST_F(BadInputTest, RejectsMalformedJson) {
   for (const Case& bad : json_cases()) check(bad);
 }
 
-TEST_F(BadInputTest, WhatIsNoCheckout) {
+TEST_F(BadInputTest, RejectsInvalidCheckoutFields) {
   for (const Case& bad : field_cases()) check(bad);
 }
 
-TEST_F(BadInputTest, WhatIsNoRequest) {
+TEST_F(BadInputTest, RejectsInvalidHttpRequests) {
   for (const Case& bad : http_cases()) check(bad);
 }
 

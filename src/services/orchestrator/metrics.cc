@@ -11,7 +11,7 @@ bool is_open(const rpc::BreakerReport& breaker) {
          breaker.now.state == resilience::CircuitBreaker::State::kForcedOpen;
 }
 
-// One of the processes behind the client.
+// Exports the call counters and the open-breaker gauge for one peer of `client`.
 void export_peer(telemetry::Registry& metrics, const rpc::Client& client, size_t peer) {
   const std::string name = client.peers()[peer].name;
   const auto calls = [&](const std::string& what, uint64_t rpc::Client::Counters::*count) {
@@ -23,10 +23,10 @@ void export_peer(telemetry::Registry& metrics, const rpc::Client& client, size_t
   calls("failures", &rpc::Client::Counters::failures);
   calls("retries", &rpc::Client::Counters::retries);
   calls("hedges", &rpc::Client::Counters::hedges);
-  calls("refused_by_breaker", &rpc::Client::Counters::refused_by_breaker);
+  calls("rejected_by_breaker", &rpc::Client::Counters::refused_by_breaker);
   calls("without_order", &rpc::Client::Counters::without_order);
   metrics.export_level(
-      "bookstore_breakers_open", "Kinds of work for which a circuit breaker lets no call pass.",
+      "bookstore_breakers_open", "Traffic classes whose circuit breaker for the peer is open.",
       {{"peer", name}}, [&client, name] {
         const auto breakers = client.breakers();
         return static_cast<double>(
@@ -38,12 +38,12 @@ void export_peer(telemetry::Registry& metrics, const rpc::Client& client, size_t
 
 void export_pool(telemetry::Registry& metrics, const std::string& name,
                  const base::WorkerPool& pool) {
-  metrics.export_level("bookstore_pool_queued", "Tasks that wait for a thread.", {{"pool", name}},
+  metrics.export_level("bookstore_pool_queued", "Tasks waiting for a thread.", {{"pool", name}},
                        [&pool] { return static_cast<double>(pool.queued()); });
-  metrics.export_level("bookstore_pool_busy", "Threads that have a task.", {{"pool", name}},
+  metrics.export_level("bookstore_pool_busy", "Threads running a task.", {{"pool", name}},
                        [&pool] { return static_cast<double>(pool.busy()); });
-  metrics.export_total("bookstore_pool_refused_total",
-                       "Tasks refused because all threads and the queue were full.",
+  metrics.export_total("bookstore_pool_rejected_total",
+                       "Tasks rejected because all threads were busy and the queue was full.",
                        {{"pool", name}}, [&pool] { return pool.refused(); });
 }
 
@@ -60,20 +60,20 @@ void export_runner(telemetry::Registry& metrics, const checkout::Runner& runner)
   outcome("refused", &Counters::refused);
   outcome("unavailable", &Counters::unavailable);
   outcome("unknown", &Counters::unknown);
-  metrics.export_total("bookstore_checkouts_started_total", "Checkouts begun.", {},
+  metrics.export_total("bookstore_checkouts_started_total", "Checkouts started.", {},
                        [&runner] { return runner.counters().started.load(); });
-  metrics.export_total("bookstore_checkouts_shed_total", "Checkouts refused for want of room.", {},
+  metrics.export_total("bookstore_checkouts_shed_total", "Checkouts rejected by load shedding.", {},
                        [&runner] { return runner.counters().shed.load(); });
-  metrics.export_level("bookstore_checkouts_limit", "How many checkouts may run at once now.", {},
+  metrics.export_level("bookstore_checkouts_limit", "Current checkout concurrency limit.", {},
                        [&runner] { return static_cast<double>(runner.counters().at_once_max); });
   metrics.export_total("bookstore_checkout_steps_cancelled_total",
-                       "Steps that an early end cancelled in flight.", {},
+                       "In-flight steps cancelled because the checkout ended early.", {},
                        [&runner] { return runner.counters().steps_cancelled.load(); });
-  metrics.export_total("bookstore_checkout_parts_begun_anew_total",
-                       "Orders begun anew at a checker that had lost them or did not answer.", {},
+  metrics.export_total("bookstore_checker_restarts_total",
+                       "Order checks restarted because a checker lost the order or timed out.", {},
                        [&runner] { return runner.counters().begun_anew.load(); });
   const auto review = [&](const std::string& name, std::atomic<uint64_t> Counters::*count) {
-    metrics.export_total("bookstore_reviews_total", "Reviews by how they ended here.",
+    metrics.export_total("bookstore_reviews_total", "Manual reviews by decision.",
                          {{"decision", name}},
                          [&runner, count] { return (runner.counters().*count).load(); });
   };
@@ -82,22 +82,22 @@ void export_runner(telemetry::Registry& metrics, const checkout::Runner& runner)
   review("overdue", &Counters::reviews_overdue);
   const auto declines = [&](const std::string& name,
                             uint64_t checkout::DeclineReports::Counters::*count) {
-    metrics.export_total("bookstore_decline_reports_total", "Refused cards that fraud is told of.",
+    metrics.export_total("bookstore_decline_reports_total", "Card declines reported to fraud detection.",
                          {{"result", name}},
                          [&runner, count] { return runner.decline_reports().*count; });
   };
   declines("sent", &checkout::DeclineReports::Counters::sent);
   declines("lost", &checkout::DeclineReports::Counters::lost);
   metrics.export_total("bookstore_orders_cleaned_up_total",
-                       "Orders that every checker has forgotten, by agreement.", {},
+                       "Orders whose state was cleared at every checker.", {},
                        [&runner] { return runner.counters().cleaned_up.load(); });
-  metrics.export_total("bookstore_clean_up_calls_total", "Seal and Clear calls, each for a list.",
+  metrics.export_total("bookstore_clean_up_calls_total", "Batched Seal and Clear calls.",
                        {}, [&runner] { return runner.counters().clean_up_calls.load(); });
   metrics.export_total("bookstore_clean_up_conflicts_total",
-                       "Orders whose final clock did not know all that had happened.", {},
+                       "Orders whose final vector clock did not cover all checker events.", {},
                        [&runner] { return runner.counters().clean_up_conflicts.load(); });
   metrics.export_total("bookstore_orders_taken_over_total",
-                       "Orders whose submission another try continued.", {},
+                       "Orders whose submission was resumed by another attempt.", {},
                        [&runner] { return runner.counters().taken_over.load(); });
 }
 
@@ -124,11 +124,11 @@ void Backends::export_metrics(telemetry::Registry& metrics) {
   export_pool(metrics, "database", database);
   export_runner(metrics, runner);
   export_executor(metrics, executor);
-  metrics.export_level("bookstore_order_waits", "Requests that wait for news of an order.", {},
+  metrics.export_level("bookstore_order_subscriptions", "Requests waiting for order updates.", {},
                        [this] { return static_cast<double>(waits.waiting()); });
-  metrics.export_level("bookstore_database_connections_lent", "Database connections in use.", {},
+  metrics.export_level("bookstore_database_connections_in_use", "Database connections in use.", {},
                        [this] { return static_cast<double>(pool.lent()); });
-  metrics.export_total("bookstore_illegal_moves_total", "Order moves that the table refused.", {},
+  metrics.export_total("bookstore_illegal_state_transitions_total", "Order state transitions rejected as illegal.", {},
                        [this] { return orders.illegal_moves(); });
 }
 

@@ -14,48 +14,48 @@ void Options::declare(process::Process& process) {
   using process::Process;
   constexpr auto kYes = Process::Required::kYes;
   process.option("database", &database, "PostgreSQL URL", kYes);
-  process.option("key-file", &key_file, "The platform's key", kYes);
+  process.option("key-file", &key_file, "File containing the platform key", kYes);
   process.option("admin-token-file", &admin_token_file,
-                 "The operators' token (64 hex digits, mode 0600); without it no /admin");
-  process.option("pages", &pages, "A folder of built web pages with its routes.json");
-  process.option("logs", &logs, "The folder of the platform's logs, for the operators' console");
-  process.option("play", &play, "Where operators may break the platform's processes");
+                 "File containing the admin token (64 hex digits, mode 0600); enables /admin");
+  process.option("pages", &pages, "Folder of built web pages, including routes.json");
+  process.option("logs", &logs, "Folder of the platform's logs, shown in the operator console");
+  process.option("play", &play, "Fault injection server, as SECRET@127.0.0.1:PORT");
   process.addresses("verification", &verification, "transaction_verification", kYes);
   process.addresses("fraud", &fraud, "fraud_detection", kYes);
   process.addresses("suggestions", &suggestions, "suggestions", kYes);
   process.addresses("payment", &payment, "payment", kYes);
   process.addresses("executor", &executor,
-                    "Members of the executor cluster, or dns:///NAME:PORT for all behind a name",
+                    "Members of the executor cluster, or dns:///NAME:PORT to resolve them",
                     kYes);
 
-  process.option("clock-host", &runner.host, "Name in vector clocks, where there are several");
+  process.option("clock-host", &runner.host, "Name in vector clocks; unique per orchestrator");
   process.option("trusted-proxies", &trusted_proxies_text_,
-                 "Networks whose X-Forwarded-For is believed, separated by commas");
+                 "Comma-separated networks whose X-Forwarded-For header is trusted");
   process.option("allow-origin", &allowed_origins_,
-                 "Whose pages may order here, like https://shop.example; * is everybody's, none "
-                 "nobody's");
+                 "Allowed CORS origins, such as https://shop.example; * allows all, none disables "
+                 "cross-origin requests");
   process.option("database-threads", &database_threads,
-                 "Threads that wait for the database, each with a connection", 1, 64);
-  process.option("queue", &queue, "Tasks that may wait for a thread before 503", 16, 100'000);
-  process.option("checkouts", &checkouts, "Checkouts that run or wait for their turn, before 503",
+                 "Number of database threads, each with one connection", 1, 64);
+  process.option("queue", &queue, "Maximum queued database tasks; more get 503", 16, 100'000);
+  process.option("checkouts", &checkouts, "Maximum running or queued checkouts; more get 503",
                  1, 4'096);
-  process.option("connections", &connections, "HTTP connections at once before 503", 1, 100'000);
+  process.option("connections", &connections, "Maximum HTTP connections; more get 503", 1, 100'000);
 
-  process.duration("request-time", &runner.request_ms, "A whole checkout", 500, 30'000);
+  process.duration("request-time", &runner.request_ms, "Timeout of a checkout", 500, 30'000);
 }
 
 absl::Status Options::settle() {
   if (!causality::HostName::of(runner.host)) {
     return absl::InvalidArgumentError(
-        "--clock-host is 1 to 23 characters of a-z, 0-9, '.', '_', '#' and '-'");
+        "--clock-host must be 1 to 23 characters of a-z, 0-9, '.', '_', '#' and '-'");
   }
   const auto proxies = http::TrustedProxies::parse(trusted_proxies_text_);
   if (!proxies) {
     return absl::InvalidArgumentError(
-        "--trusted-proxies is a list of networks like 127.0.0.0/8,::1,10.1.0.0/16");
+        "--trusted-proxies must be a list of networks such as 127.0.0.0/8,::1,10.1.0.0/16");
   }
   trusted_proxies = *proxies;
-  // What is for operators and their monitoring is for no page in anybody's browser.
+  // Admin and monitoring routes never allow cross-origin requests.
   BOOKSTORE_ASSIGN_OR_RETURN(
       cross_origin_,
       http::CrossOrigin::parse(allowed_origins_, {"/admin", "/metrics", "/healthz", "/readyz"}));
@@ -66,7 +66,7 @@ absl::Status Options::settle() {
 http::Server::Config Options::door(const std::string& listen) const {
   return {.listen = listen,
           .connections_max = static_cast<size_t>(connections),
-          // The rest is for those who ask and go.
+          // Reserves a quarter of the connections for short requests.
           .streams_max = static_cast<size_t>(connections) * 3 / 4,
           .cross_origin = cross_origin_};
 }

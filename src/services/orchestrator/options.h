@@ -17,39 +17,42 @@
 
 namespace bookstore::orchestrator {
 
-// What an operator may say to this process, with the defaults.
+// Command-line options of the orchestrator, with their defaults. Call declare(), parse the command
+// line, then call finalize().
 struct Options {
   std::string database;
   std::string key_file;
-  std::string admin_token_file;  // empty: no admin routes
-  std::string pages;             // a folder; empty: there are none
-  std::string logs;              // the platform's folder of them; empty: nobody knows it
-  std::string play;              // see fault_route.h; empty: nobody may break anything
+  std::string admin_token_file;  // Empty disables the admin routes.
+  std::string pages;  // Folder of built web pages; empty serves none.
+  std::string logs;  // Folder of the platform's logs; may be empty.
+  std::string play;  // See fault_route.h; empty disables fault injection.
   std::vector<std::string> verification, fraud, suggestions, payment, executor;
   int64_t database_threads = 8;
   int64_t queue = 1'024;
   int64_t connections = 1'024;
   int64_t checkouts = 256;
-  http::TrustedProxies trusted_proxies;  // after settle()
+  http::TrustedProxies trusted_proxies;  // Set by finalize().
   checkout::Runner::Config runner;
 
+  // Registers the options with `process`.
   void declare(process::Process& process);
-  // After parse(): what no single option can be wrong about, and the times that follow from the
-  // request's (its lease outlives it).
+  // Validates the parsed options and derives the dependent values, such as the order lease, which
+  // must outlast the request timeout. Returns InvalidArgument for an invalid value.
   absl::Status settle();
 
-  // How the API is served; after settle().
+  // Returns the HTTP server configuration for the address `listen`. Requires finalize().
   http::Server::Config door(const std::string& listen) const;
 
-  // Null without --admin-token-file.
+  // Loads the admin token. Returns null if --admin-token-file is not set.
   absl::StatusOr<std::shared_ptr<const AdminToken>> load_admin_token() const;
 
-  // Which of the services /readyz asks for, and without which it says no.
+  // Returns the services that /readyz probes, and whether each is required. The result refers to
+  // `context`.
   std::vector<Dependencies::Service> dependencies(const Shop& shop) const;
 
  private:
   std::string trusted_proxies_text_ = "127.0.0.0/8,::1";
-  std::string allowed_origins_ = "*";  // why: docs/adr/0034
+  std::string allowed_origins_ = "*";  // See docs/adr/0034.
   http::CrossOrigin cross_origin_;
 };
 

@@ -7,27 +7,27 @@
 namespace bookstore::orchestrator {
 namespace {
 
-TEST(Options, TheHousesNumbersAreWhatTheRunnerHasByItself) {
+TEST(Options, DefaultLeaseMatchesRunnerDefault) {
   Options options;
   ASSERT_TRUE(options.settle().ok());
   const checkout::Runner::Config house;
   EXPECT_EQ(options.runner.lease_ms, house.lease_ms);
 }
 
-TEST(Options, ALongerRequestHasALongerLease) {
+TEST(Options, LeaseOutlastsRequestTimeout) {
   Options options;
   options.runner.request_ms = 30'000;
   ASSERT_TRUE(options.settle().ok());
   EXPECT_GT(options.runner.lease_ms, options.runner.request_ms);
 }
 
-TEST(Options, ANameThatNoClockTakesIsRefused) {
+TEST(Options, RejectsInvalidClockHost) {
   Options options;
   options.runner.host = "Orchestrator 1";
   EXPECT_EQ(options.settle().code(), absl::StatusCode::kInvalidArgument);
 }
 
-TEST(Options, AnyPageMayOrderAndNoneMayLookIntoTheOffice) {
+TEST(Options, DefaultCorsAllowsOnlyPublicRoutes) {
   Options options;
   ASSERT_TRUE(options.settle().ok());
   const http::CrossOrigin rules = options.door("localhost:0").cross_origin;
@@ -42,7 +42,7 @@ TEST(Options, AnyPageMayOrderAndNoneMayLookIntoTheOffice) {
   EXPECT_FALSE(allowed("/metrics"));
 }
 
-TEST(Options, FraudAndSuggestionsMayBeAway) {
+TEST(Options, FraudAndSuggestionsAreOptionalDependencies) {
   const base::SystemClock clock;
   const Platform platform(kNoDatabase, clock);
   for (const auto& service : Options().dependencies(platform.backends.shop)) {

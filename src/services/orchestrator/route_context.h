@@ -27,13 +27,16 @@
 
 namespace bookstore::orchestrator {
 
-// What the routes work with; all of it outlives the router's server. Stores, pools and the
-// executor's client block whoever asks them: that is for the threads of `database`.
+// Dependencies shared by all route handlers. Backends owns them, and they outlive the HTTP server.
+//
+// Calls to the stores, the connection pools and the executor client block, so make them only on the
+// `database` threads (see run_on_database_thread()).
 struct Shop {
-  static constexpr base::DurationMs kReadMs = 1'000;      // of one read from the database
-  static constexpr base::DurationMs kSuggestMs = 1'000;   // of one call to suggestions
-  static constexpr base::DurationMs kOperatorMs = 2'000;  // of one read or command for an operator
+  static constexpr base::DurationMs kReadMs = 1'000;  // One database read.
+  static constexpr base::DurationMs kSuggestMs = 1'000;  // One suggestions call.
+  static constexpr base::DurationMs kOperatorMs = 2'000;  // One admin read or command.
 
+  // Returns the deadline `ms` milliseconds from now.
   base::Deadline within(base::DurationMs ms) const { return base::Deadline::after(clock, ms); }
 
   checkout::Runner& runner;
@@ -42,22 +45,22 @@ struct Shop {
   catalogue::Store& catalogue;
   std::shared_ptr<catalogue::FilterCounter> filter_counter;
   postgres::Pool& pool;
-  postgres::Pool& searches;                   // see postgres::pool_for_searches
-  resilience::AdaptiveLimit& database_limit;  // of what waits for `database`
+  postgres::Pool& searches;  // See postgres::pool_for_searches.
+  resilience::AdaptiveLimit& database_limit;  // Limits the tasks submitted to `database`.
   base::WorkerPool& database;
   executor_client::Client& executor;
   rpc::Client& suggestions;
-  std::vector<const rpc::Client*> services;  // those that a checkout asks, beside the executors
+  std::vector<const rpc::Client*> services;  // Clients of the checkers and the payment service.
   LeaderLog& leaders;
   resilience::PolicyInForce* policies;
   orders::ForcedBreakers& forced_breakers;
   const base::Clock& clock;
   const checkout::Keys& keys;
   const crypto::CustomerTokens& customer_tokens;
-  std::shared_ptr<const AdminToken> admin_token;  // without it operators have no routes
-  http::TrustedProxies trusted_proxies;           // whose X-Forwarded-For names the client
-  std::filesystem::path logs;  // of the platform: SERVICE.log and SERVICE.log.1; may be empty
-  std::string play;            // see fault_route.h; empty: people buy here
+  std::shared_ptr<const AdminToken> admin_token;  // Null disables the admin routes.
+  http::TrustedProxies trusted_proxies;  // Peers whose X-Forwarded-For is trusted.
+  std::filesystem::path logs;  // Folder with SERVICE.log and SERVICE.log.1; may be empty.
+  std::string play;  // See fault_route.h; empty disables fault injection.
 };
 
 }  // namespace bookstore::orchestrator

@@ -9,8 +9,8 @@
 
 namespace bookstore::orchestrator {
 
-// Everything that the orchestrator serves; openapi.json describes exactly this. All arguments
-// outlive the router's server.
+// Registers all API routes of the orchestrator, which are exactly those in openapi.json. All
+// arguments must outlive the router's server.
 void add_routes(http::Router& router, const Shop& shop, OrderWaits& waits, PlatformWatch& overview,
                 const process::Readiness& readiness, telemetry::Registry& metrics);
 

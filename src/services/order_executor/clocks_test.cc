@@ -1,4 +1,4 @@
-// The small parts a leader needs beside the log: its idea of time and the clocks of the orders.
+// Tests ClusterClock, its checkpoint file, and the per-order vector clocks in OrderClocks.
 #include <gtest/gtest.h>
 
 #include "order_executor/clock/clock_checkpoint.h"
@@ -11,32 +11,32 @@ namespace {
 
 using causality::VectorClock;
 
-TEST(TimeKeeper, GoesOnFromTheLastEntryAndCountsInWhatPassed) {
+TEST(ClusterClock, ResumesFromLastEntryAndAddsDowntime) {
   TimeKeeper keeper;
   keeper.lead(1'000'000, std::nullopt, "boot", 500);
   EXPECT_EQ(keeper.now_ms(700), 1'000'200);
-  EXPECT_FALSE(keeper.settled()) << "how long was nobody leading?";
+  EXPECT_FALSE(keeper.settled()) << "the downtime is still unknown";
   EXPECT_FALSE(keeper.take_mark());
   keeper.on_database_time(1'060'000, 0, 1'000);
   EXPECT_TRUE(keeper.settled());
   EXPECT_EQ(keeper.now_ms(1'000), 1'060'000);
   keeper.on_database_time(9'999'999, 0, 2'000);
-  EXPECT_EQ(keeper.now_ms(2'000), 1'061'000) << "from then on only our steady clock counts";
+  EXPECT_EQ(keeper.now_ms(2'000), 1'061'000) << "only the steady clock advances it after synchronisation";
 }
 
-TEST(TimeKeeper, ItsMarkIsLeftOnceAndWhenTheDatabasesClockWasSet) {
+TEST(ClusterClock, CheckpointsOnceAndAgainAfterDatabaseClockJump) {
   TimeKeeper keeper;
   keeper.lead(0, std::nullopt, "boot", 500);
   keeper.on_database_time(1'000'000, 0, 500);
   EXPECT_EQ(keeper.take_mark(), (TimeKeeper::Mark{"boot", 999'500, 0}));
   keeper.on_database_time(1'002'100, 0, 2'500);
-  EXPECT_FALSE(keeper.take_mark()) << "it drifts a little";
+  EXPECT_FALSE(keeper.take_mark()) << "small drift needs no checkpoint";
   keeper.on_database_time(2'004'000, 0, 4'500);
   EXPECT_EQ(keeper.take_mark(), (TimeKeeper::Mark{"boot", 999'500, 1'000'000}));
   EXPECT_FALSE(keeper.take_mark());
 }
 
-TEST(TimeKeeper, AMarkThatIsDamagedIsAsIfThereWereNone) {
+TEST(ClockCheckpoint, CorruptFileIsIgnored) {
   SimulatedDisk disk(1);
   EXPECT_FALSE(load_time_mark(disk));
   const TimeKeeper::Mark mark{"boot", -5, 7};
@@ -49,7 +49,7 @@ TEST(TimeKeeper, AMarkThatIsDamagedIsAsIfThereWereNone) {
   }
 }
 
-TEST(TimeKeeper, MoreThanFiveSecondsApartIsSkew) {
+TEST(ClusterClock, OffsetAboveFiveSecondsIsSkew) {
   TimeKeeper keeper;
   keeper.on_database_time(1'005'000, 1'000'000, 500);
   EXPECT_FALSE(keeper.skewed());
@@ -75,13 +75,13 @@ VectorClock one(const std::string& host) {
   return clock;
 }
 
-TEST(OrderClocks, ALeaderContinuesTheHistoryThatTheEntryKept) {
+TEST(OrderClocks, NewLeaderContinuesFromClockInEntry) {
   Order order = order_with("a", one("orchestrator-1"));
   OrderClocks first(1, 3);
   order.clock = first.tick(order, "step");
   const std::string later = first.tick(order, "step");
 
-  // The new leader knows the entry's clock, not what the old one did after it.
+  // The new leader has the clock from the entry, but not the old leader's later ticks.
   OrderClocks second(2, 4);
   const auto clock = *VectorClock::decode(second.tick(order, "step"));
   EXPECT_EQ(clock.at("orchestrator-1"), 1u);
@@ -90,7 +90,7 @@ TEST(OrderClocks, ALeaderContinuesTheHistoryThatTheEntryKept) {
   EXPECT_EQ(VectorClock::decode(later)->compare(clock), causality::Order::kConcurrent);
 }
 
-TEST(OrderClocks, AReplyIsMergedBeforeItsOwnTick) {
+TEST(OrderClocks, ReceiveMergesBeforeTicking) {
   const Order order = order_with("a", one("orchestrator-1"));
   OrderClocks clocks(1, 1);
   const auto sent = *VectorClock::decode(clocks.tick(order, "send Prepare"));
@@ -103,7 +103,7 @@ TEST(OrderClocks, AReplyIsMergedBeforeItsOwnTick) {
   EXPECT_EQ(clocks.lost(), 0u);
 }
 
-TEST(OrderClocks, WhatHappenedIsReadyOnceWhenTheOrderRestsOrEnds) {
+TEST(OrderClocks, FlushAndEraseEmitEachEventOnce) {
   const Order order = order_with("a", one("orchestrator-1"));
   OrderClocks clocks(1, 1);
   clocks.tick(order, "recv Submit");
@@ -114,7 +114,7 @@ TEST(OrderClocks, WhatHappenedIsReadyOnceWhenTheOrderRestsOrEnds) {
   ASSERT_EQ(ready.size(), 1u);
   EXPECT_EQ(causality::decode_events(ready[0].host, ready[0].events)->size(), 2u);
   const auto next = *VectorClock::decode(clocks.tick(order, "executing"));
-  EXPECT_EQ(next.at("executor-1.1"), 3u) << "it continues where it rested";
+  EXPECT_EQ(next.at("executor-1.1"), 3u) << "the clock must continue after a flush";
   clocks.add(order.id, "inventory", "its events");
   clocks.forget(order.id);
   ready = clocks.take_ready();
@@ -123,10 +123,10 @@ TEST(OrderClocks, WhatHappenedIsReadyOnceWhenTheOrderRestsOrEnds) {
   EXPECT_EQ(ready[1].host, "inventory");
   EXPECT_EQ(clocks.size(), 0u);
   clocks.add(order.id, "payment", "late");
-  EXPECT_EQ(clocks.take_ready().size(), 1u) << "a reply behind the end is kept all the same";
+  EXPECT_EQ(clocks.take_ready().size(), 1u) << "events that arrive after erase() must be kept";
 }
 
-TEST(OrderClocks, WhatCannotBeReadIsCountedAndForgetsNothing) {
+TEST(OrderClocks, MalformedClockIsCountedAndLocalClockIsKept) {
   const Order order = order_with("a", one("orchestrator-1"));
   OrderClocks clocks(1, 1);
   const auto clock =
@@ -135,7 +135,7 @@ TEST(OrderClocks, WhatCannotBeReadIsCountedAndForgetsNothing) {
   EXPECT_EQ(clock.at("executor-1.1"), 1u);
   EXPECT_EQ(clocks.lost(), 1u);
   clocks.receive(order, "recv Prepare reply", "");
-  EXPECT_EQ(clocks.lost(), 1u) << "who keeps no clock sends none";
+  EXPECT_EQ(clocks.lost(), 1u) << "an empty clock is not malformed";
 }
 
 }  // namespace

@@ -1,5 +1,5 @@
-// The executor with the real inventory and payment on a real PostgreSQL: what the rows and the
-// provider's ledger say when all is at rest.
+// Runs the executor against the real inventory and payment services on PostgreSQL, and checks the
+// order rows and the provider's ledger after all orders have finished.
 #include <gtest/gtest.h>
 #include <stdlib.h>
 
@@ -21,7 +21,7 @@ namespace {
 
 constexpr auto kPatience = std::chrono::seconds(60);
 
-// One life of the executor's process.
+// The executor's components for one run of the process. Tests recreate it to simulate a restart.
 class Life {
  public:
   Life(const std::string& folder, const RpcParticipants::Config& peers, orders::Store& store,
@@ -53,7 +53,7 @@ class Life {
     node_.submit(submit, [&](auto result) { answer.set_value(std::move(result)); });
     return answer.get_future().get().value();
   }
-  // Until their terminal rows are durable.
+  // Waits until the terminal rows of `ids` are durable. Returns false on timeout.
   bool finishes(const std::set<std::string>& ids) {
     std::unique_lock lock(mutex_);
     return changed_.wait_for(lock, kPatience, [&] {
@@ -63,7 +63,7 @@ class Life {
   Node& node() { return node_; }
 
  private:
-  // Snapshots are taken, and the log is truncated, in the middle of it all.
+  // Uses small limits, so that snapshots and log compaction happen during the tests.
   static Node::Config config() {
     Node::Config config;
     config.replica.member.snapshot_every = 15;
@@ -72,7 +72,7 @@ class Life {
     return config;
   }
 
-  std::mutex mutex_;  // guards durable_
+  std::mutex mutex_;  // Guards durable_.
   std::condition_variable changed_;
   std::set<std::string> durable_;
   Projector projector_;
@@ -127,7 +127,8 @@ class ExecutionTest : public payment::PaymentFixture {
     life_ = std::make_unique<Life>(folder_ + "/log", peers_, *rows_, clock_, random_);
   }
 
-  // A priced order whose row is `submitting`, with its card in the vault.
+  // Creates an order row in state `submitting`, stores its card in the vault, and returns the
+  // Submit command.
   Submit order(const std::string& book, uint32_t quantity,
                const std::string& card = "4242424242424242") {
     orders::Claim claim;
@@ -186,7 +187,7 @@ constexpr std::string_view kCompleted =
 constexpr std::string_view kSold = "SELECT sum(sold)::bigint AS n FROM inventory.stock";
 constexpr std::string_view kHeld = "SELECT sum(held)::bigint AS n FROM inventory.stock";
 
-TEST_F(ExecutionTest, GoodDeclinedAndSoldOutOrdersEndAsTheirRowsAndLedgersSay) {
+TEST_F(ExecutionTest, CompletedDeclinedAndOutOfStockOrdersMatchRowsAndLedger) {
   restart();
   const Submit good = order("plenty", 2);
   const Submit declined = order("plenty", 1, "4000000000000002");
@@ -209,10 +210,10 @@ TEST_F(ExecutionTest, GoodDeclinedAndSoldOutOrdersEndAsTheirRowsAndLedgersSay) {
   EXPECT_EQ(count(kSold), 2);
   EXPECT_EQ(count(kHeld), 0);
   EXPECT_EQ(count("SELECT count(*) AS n FROM payment.participant"), 2)
-      << "a stock refusal must not touch the card";
+      << "an out-of-stock order must not reach payment";
 }
 
-TEST_F(ExecutionTest, OrdersWaitForInventoryAndAreNeverParked) {
+TEST_F(ExecutionTest, OrderCompletesAfterInventoryOutage) {
   const std::string address = peers_.inventory[0];
   stop(inventory_server_);
   restart();
@@ -223,7 +224,7 @@ TEST_F(ExecutionTest, OrdersWaitForInventoryAndAreNeverParked) {
   EXPECT_EQ(row(waiting).state, State::kCompleted);
 }
 
-TEST_F(ExecutionTest, OverManyRestartsEveryOrderIsDoneOnce) {
+TEST_F(ExecutionTest, EachOrderExecutesExactlyOnceAcrossRestarts) {
   std::set<std::string> ids;
   for (int life = 0; life < 6; ++life) {
     restart();
@@ -232,7 +233,7 @@ TEST_F(ExecutionTest, OverManyRestartsEveryOrderIsDoneOnce) {
       EXPECT_EQ(life_->submit(submit).outcome, Node::Outcome::kAccepted);
       ids.insert(submit.id.value);
     }
-    // No waiting: the restart comes in the middle of whatever is under way.
+    // Do not wait, so that the restart interrupts orders in flight.
   }
   restart();
   std::set<std::string> open;

@@ -16,45 +16,51 @@ void add_node(telemetry::Registry& registry, const Node& node) {
     registry.export_total("bookstore_executor_" + name + "_total", help, labels,
                           [&node, count] { return node.status().*count; });
   };
+  const auto seconds = [&](const std::string& name, const std::string& help,
+                           base::DurationMs Node::Status::*value_ms) {
+    registry.export_level("bookstore_executor_" + name + "_seconds", help, {}, [&node, value_ms] {
+      return static_cast<double>(node.status().*value_ms) / 1000.0;
+    });
+  };
   using Status = Node::Status;
-  level("leader", "1 while this member leads.", &Status::leader);
-  level("term", "Term of the log.", &Status::term);
-  level("applied_index", "Last applied entry.", &Status::applied_index);
-  const std::string orders = "Orders that are not retired.";
+  level("leader", "1 if this member is the leader, otherwise 0.", &Status::leader);
+  level("term", "Current Raft term.", &Status::term);
+  level("applied_index", "Index of the last applied log entry.", &Status::applied_index);
+  const std::string orders = "Unfinished orders, by state.";
   level("orders", orders, &Status::waiting, {{"state", "waiting"}});
   level("orders", orders, &Status::executing, {{"state", "executing"}});
   level("orders", orders, &Status::parked, {{"state", "needs_attention"}});
-  level("unretired", "Orders the machine keeps.", &Status::unretired);
-  const std::string paused = "1 while dispatch waits for a participant that was unavailable.";
+  level("unretired", "Orders in the state machine that are not retired yet.", &Status::unretired);
+  const std::string paused = "1 if dispatch is paused because the participant is unavailable, otherwise 0.";
   level("paused", paused, &Status::inventory_paused, {{"participant", "inventory"}});
   level("paused", paused, &Status::payment_paused, {{"participant", "payment"}});
-  level("database_offset_ms", "Database clock minus ours, when last compared.",
+  seconds("database_offset", "Database clock minus local clock at the last reading.",
         &Status::database_offset_ms);
-  total("illegal_moves", "Entries the table refused.", &Status::illegal);
-  total("dispatched", "Orders begun.", &Status::dispatched);
-  total("log_batches", "Syncs of the log.", &Status::log_batches);
-  total("log_entries", "Entries appended.", &Status::log_entries);
-  total("log_bytes", "Bytes appended.", &Status::log_bytes);
-  total("log_segments", "Segments begun.", &Status::log_segments);
-  const std::string snapshots = "Snapshots of the machine, by how they ended.";
+  total("illegal_transitions", "Log entries rejected as illegal state transitions.", &Status::illegal);
+  total("dispatched", "Orders dispatched from the queue.", &Status::dispatched);
+  total("log_batches", "Batches written and synced to the write-ahead log.", &Status::log_batches);
+  total("log_entries", "Entries appended to the write-ahead log.", &Status::log_entries);
+  total("log_bytes", "Bytes appended to the write-ahead log.", &Status::log_bytes);
+  total("log_segments", "Write-ahead log segments created.", &Status::log_segments);
+  const std::string snapshots = "State machine snapshots, by result.";
   total("snapshots", snapshots, &Status::snapshots, {{"result", "saved"}});
   total("snapshots", snapshots, &Status::snapshots_failed, {{"result", "failed"}});
-  level("snapshot_index", "Entry of the newest durable snapshot.", &Status::snapshot_index);
+  level("snapshot_index", "Log index of the newest durable snapshot.", &Status::snapshot_index);
   level("snapshot_bytes", "Size of the newest snapshot.", &Status::snapshot_bytes);
-  level("snapshot_encode_ms", "How long the last one kept the node's thread.",
+  seconds("snapshot_encode", "Time the node thread spent encoding the last snapshot.",
         &Status::snapshot_encode_ms);
-  total("participant_failures", "Calls whose outcome nobody knows; they are made again.",
+  total("participant_failures", "Participant calls that failed with an unknown outcome.",
         &Status::calls_failed);
-  total("clock_events_lost", "Events that found no place in their order's clock.",
+  total("clock_events_lost", "Events lost because a vector clock was full or malformed.",
         &Status::clocks_lost);
-  level("format", "What the group writes.", &Status::format);
-  total("state_differences", "How often a member's state was not the majority's.",
+  level("format", "Format version that the cluster writes.", &Status::format);
+  total("state_differences", "Times a member's state hash differed from the majority's.",
         &Status::differences_found);
   registry.export_level("bookstore_executor_state_compared_index",
-                        "Entry after which the members last compared their states.", {},
+                        "Log index at which the members last compared state hashes.", {},
                         [&node] { return static_cast<double>(node.status().states.index); });
   registry.export_level("bookstore_executor_states_differing",
-                        "Members whose state is not the majority's.", {},
+                        "Members whose state hash differs from the majority's.", {},
                         [&node] { return static_cast<double>(node.status().differences.size()); });
 }
 
@@ -62,7 +68,7 @@ void add_projection(telemetry::Registry& registry, const Projector& projector) {
   using Counters = Projector::Counters;
   const auto projected = [&](const std::string& result, uint64_t Counters::*count) {
     registry.export_total("bookstore_executor_projected_total",
-                          "Transitions brought to their rows, by what the rows said.",
+                          "State transitions projected to order rows, by result.",
                           {{"result", result}},
                           [&projector, count] { return projector.counters().*count; });
   };
@@ -72,9 +78,9 @@ void add_projection(telemetry::Registry& registry, const Projector& projector) {
   projected("illegal", &Counters::illegal);
   projected("unknown", &Counters::unknown);
   registry.export_total("bookstore_executor_projection_failures_total",
-                        "Batches that are written again.", {},
+                        "Projection batches that failed and are retried.", {},
                         [&projector] { return projector.counters().failures; });
-  registry.export_level("bookstore_executor_projection_waiting", "Not yet projected.", {},
+  registry.export_level("bookstore_executor_projection_waiting", "Orders waiting to be projected.", {},
                         [&projector] { return static_cast<double>(projector.counters().waiting); });
 }
 
@@ -82,8 +88,8 @@ void add_client(telemetry::Registry& registry, const rpc::Client& client) {
   const Labels peer = {{"peer", client.peer()}};
   registry.export_total("bookstore_executor_calls_total", "Calls to participants.", peer,
                         [&client] { return client.counters().calls; });
-  registry.export_total("bookstore_executor_breaker_refusals_total",
-                        "Calls the breaker did not let out.", peer,
+  registry.export_total("bookstore_executor_breaker_rejections_total",
+                        "Calls rejected by the circuit breaker.", peer,
                         [&client] { return client.counters().refused_by_breaker; });
 }
 

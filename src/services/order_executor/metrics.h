@@ -7,7 +7,8 @@
 
 namespace bookstore::order_executor {
 
-// Everything this process counts, read at each render. All outlive the registry's last render.
+// Registers the order executor's Prometheus metrics. Their values are read on each scrape, so
+// `node`, `projector` and `participants` must outlive the last scrape of `registry`.
 void add_metrics(telemetry::Registry& registry, const Node& node, const Projector& projector,
                  const RpcParticipants& participants);
 

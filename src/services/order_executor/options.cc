@@ -12,15 +12,15 @@ namespace bookstore::order_executor {
 
 namespace {
 
-// Ticks are 50 ms long (Node::Config): a follower waits 300 to 550 ms for its leader, which speaks
-// every 100. A leader's death is to be over within a second.
+// With ticks of 50 ms (Node::Config), the election timeout is 300 to 550 ms and the heartbeat
+// interval 100 ms. The goal is failover within one second.
 raft::Options raft_options(raft::NodeId id) {
   raft::Options options;
   options.id = id;
   options.election_ticks = 6;
   options.heartbeat_ticks = 2;
-  options.max_append_bytes = 256 << 10;        // two and an envelope in one call
-  options.disable_proposal_forwarding = true;  // whoever proposes wants to know what became of it
+  options.max_append_bytes = 256 << 10;  // Two messages plus framing fit into one RPC.
+  options.disable_proposal_forwarding = true;  // The proposer needs the outcome of its proposal.
   return options;
 }
 
@@ -57,24 +57,24 @@ void Options::declare(process::Process& process) {
   process.option("data", &data, "Directory of the write-ahead log", kYes);
   process.addresses("inventory", &peers.inventory, "HOST:PORT of inventory", kYes);
   process.addresses("payment", &peers.payment, "HOST:PORT of payment", kYes);
-  process.option("member", &member_, "Number of this member in its group", 1, 1'000'000);
+  process.option("member", &member_, "ID of this member in the cluster", 1, 1'000'000);
   process.option("members", &members_,
-                 "Where members of the group are, as far as known: 1=HOST:PORT,2=HOST:PORT,…");
+                 "Known addresses of cluster members: 1=HOST:PORT,2=HOST:PORT,…");
   process.flag("join", &joins_,
-               "An empty directory waits until a group takes it in, instead of founding one");
-  process.option("group", &group_, "Name of the group: the same at all members");
-  process.address("address", &address_, "HOST:PORT at which the others reach this member");
+               "With an empty directory, wait to be added to a cluster instead of bootstrapping one");
+  process.option("cluster", &group_, "Name of the cluster; must be the same on all members");
+  process.address("address", &address_, "HOST:PORT advertised to the other members");
   process.option("queue-capacity", &queue_,
-                 "Orders that may wait (0: as the group has it, at first 100000)", 0, 1'000'000);
+                 "Maximum waiting orders (0: keep the cluster's setting, initially 100000)", 0, 1'000'000);
   process.option("executing", &executing_,
-                 "Orders executed at once (0: as the group has it, at first 64)", 0, 1'024);
-  process.option("snapshot-every", &snapshot_every_, "Entries between snapshots", 100, 10'000'000);
+                 "Maximum executing orders (0: keep the cluster's setting, initially 64)", 0, 1'024);
+  process.option("snapshot-every", &snapshot_every_, "Log entries between snapshots", 100, 10'000'000);
   process.option("hold-format", &hold_format_,
-                 "Let the group's format rise no further, so that an older version can come back "
-                 "(0: as far as this one reads)",
+                 "Highest format that the cluster may upgrade to, so that a rollback stays possible "
+                 "(0: the newest supported format)",
                  0, kFormat);
   process.option("disk-reserve", &disk_reserve_mib_,
-                 "MiB of free disk space below which new orders are refused, so that accepted ones "
+                 "MiB of free disk space below which new orders are rejected, so that accepted ones "
                  "can be finished",
                  0, 1'000'000);
 }

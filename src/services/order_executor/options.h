@@ -10,13 +10,15 @@
 
 namespace bookstore::order_executor {
 
-// What the process can be told on its command line.
+// The command-line options of the order executor.
 struct Options {
+  // Registers the options with `process`, which parses them into this object.
   void declare(process::Process& process);
-  // Once the command line is read.
+  // Returns the node configuration. Call it after the command line has been parsed.
   Node::Config node() const;
 
-  // Where the other members are and how they reach us; InvalidArgument for what names nobody.
+  // Returns the transport configuration. `listen` is the advertised address unless --address is
+  // set. Returns an error if a --members item is malformed or its address is not allowed.
   absl::StatusOr<RpcPeers::Config> group(const std::string& listen) const;
 
   std::string database, data;

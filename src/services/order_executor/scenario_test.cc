@@ -1,5 +1,6 @@
-// Runs tests/scenarios/order_executor/*.txt: commands, "----", what machine and coordinator do.
-// BOOKSTORE_REWRITE_SCENARIOS=1 writes what they do now into the files; read the difference.
+// Runs the scenarios in tests/scenarios/order_executor/*.txt. Each block has commands, a "----"
+// line, and the expected output of the state machine and the coordinator.
+// BOOKSTORE_REWRITE_SCENARIOS=1 replaces the expected output by the actual output; review the diff.
 #include <gtest/gtest.h>
 
 #include <cstdlib>
@@ -40,7 +41,7 @@ const char* name(Verdict verdict) {
     case Verdict::kApplied:
       return "applied";
     case Verdict::kKnown:
-      return "known";
+      return "duplicate";
     case Verdict::kExpired:
       return "expired";
     case Verdict::kQueueFull:
@@ -65,7 +66,8 @@ ParticipantState state_of(const std::string& word) {
   return kStates.at(word);
 }
 
-// One machine and its coordinator. Proposals are committed at once, until both are quiet.
+// Drives one state machine and its coordinator. After each command, it commits proposals
+// immediately until there are no more.
 class Scene {
  public:
   std::string run(const std::string& line) {
@@ -88,7 +90,7 @@ class Scene {
       now_ms_ += std::stoll(words.at(1));
     } else if (verb == "time") {
       commit(Time{});
-    } else if (verb == "answer") {
+    } else if (verb == "respond") {
       answer(words);
     } else if (verb == "unavailable") {
       coordinator_->on_unavailable(take_send(words), now_ms_);
@@ -124,15 +126,15 @@ class Scene {
     return submit;
   }
 
-  // What an operator asks; the coordinator has been heard before.
+  // Commits the command of an admin plan, or prints its rejection.
   void administer(const Plan& plan) {
     if (const auto* refusal = std::get_if<Refusal>(&plan)) {
-      return print(absl::StrCat("refused: ", refusal->code));
+      return print(absl::StrCat("rejected: ", refusal->code));
     }
     commit(std::get<Command>(plan));
   }
 
-  // `projected a [until MS]`: the newest accept_before of its row, after the start of the scene.
+  // Handles `projected ID [until MS]`. MS is the row's latest accept_before, relative to kStart.
   void projected(const std::vector<std::string>& words) {
     base::WallMs accept_before_ms = kStart + 120'000;
     if (words.size() > 3) accept_before_ms = kStart + std::stoll(words[3]);
@@ -158,7 +160,7 @@ class Scene {
     coordinator_->on_answers(machine_, send, answers, now_ms_);
   }
 
-  // The oldest list under way to that participant with that call.
+  // Removes and returns the oldest request in flight with the given participant and method.
   Send take_send(const std::vector<std::string>& words) {
     for (auto send = sends_.begin(); send != sends_.end(); ++send) {
       if (words.at(1) != name(send->participant) || words.at(2) != name(send->call)) continue;
@@ -166,7 +168,7 @@ class Scene {
       sends_.erase(send);
       return taken;
     }
-    ADD_FAILURE() << "nothing under way: " << words.at(1) << " " << words.at(2);
+    ADD_FAILURE() << "no request in flight: " << words.at(1) << " " << words.at(2);
     return {};
   }
 
@@ -185,7 +187,7 @@ class Scene {
       }
       for (const Command& command : duties.proposals) commit(command);
     }
-    ADD_FAILURE() << "machine and coordinator never come to rest";
+    ADD_FAILURE() << "the coordinator still proposes commands after 100 rounds";
   }
 
   void commit(const Command& command) {
@@ -219,15 +221,15 @@ class Scene {
   void print(const std::string& line) { absl::StrAppend(&out_, line, "\n"); }
 
   OrderMachine machine_;
-  TwoPhase::Config config_{.begin_linger_ms = 0};  // unless a scene says otherwise
+  TwoPhase::Config config_{.begin_linger_ms = 0};  // Changed by the `linger` command.
   std::unique_ptr<TwoPhase> coordinator_ = std::make_unique<TwoPhase>(config_);
-  std::vector<Send> sends_;  // under way
+  std::vector<Send> sends_;
   uint64_t index_ = 0;
   int64_t now_ms_ = kStart;
   std::string out_;
 };
 
-// The file with what happens now in place of what it expects.
+// Returns the contents of `file` with the expected output replaced by the actual output.
 std::string replay(const std::string& file) {
   std::ifstream in(file);
   std::string line;
@@ -254,7 +256,7 @@ std::string replay(const std::string& file) {
 
 class Scenario : public testing::TestWithParam<std::string> {};
 
-TEST_P(Scenario, HappensAsWritten) {
+TEST_P(Scenario, OutputMatchesFile) {
   const std::string happened = replay(GetParam());
   if (std::getenv("BOOKSTORE_REWRITE_SCENARIOS") != nullptr) {
     std::ofstream(GetParam()) << happened;

@@ -20,7 +20,8 @@ Circumstances circumstances_of(Ask ask, const OrderCall& order, const OrderRow& 
   return circumstances;
 }
 
-// Takes facts and call up: moves the row, records what it went through, fills the answer.
+// Applies the ledger outcomes and the request to `row`, records each state transition as a vector
+// clock event and fills in `result`.
 Decision move_on(Ask ask, const OrderCall& order, const LockedRows& locked, OrderRow& row,
                  causality::Recorder& recorder, OrderAnswer& answer) {
   const State before = row.state;
@@ -38,11 +39,12 @@ Decision move_on(Ask ask, const OrderCall& order, const LockedRows& locked, Orde
   return decision;
 }
 
-// Somebody has begun to lead since the caller did.
+// Returns true if a newer leader has already called this service.
 bool is_stale(uint64_t fence, const LockedRows& locked) {
   return fence < locked.highest_fence;
 }
 
+// Appends an intent for each provider step of `action`.
 void intend(const std::string& order_id, Work work, const base::Money& amount, Writes& writes) {
   const auto add = [&](std::string_view step) {
     writes.intents.push_back({step_key(order_id, step), order_id, step, amount});
@@ -83,7 +85,7 @@ Begun begin_call(const std::string& host, Ask ask, uint64_t fence,
     causality::Recorder recorder(host, row.clock);
     recorder.receive("recv " + method, order.clock);
     const Decision decision = move_on(ask, order, locked, row, recorder, answer);
-    if (decision.next == State::kNone) continue;  // nothing to remember, nothing recorded
+    if (decision.next == State::kNone) continue;  // No row is created, so no events are recorded.
 
     if (decision.work == Work::kNone) recorder.send("send " + method + " reply");
     answer.clock = row.clock = recorder.clock();
@@ -111,7 +113,7 @@ void finish_call(const std::string& host, Ask ask, uint64_t fence,
     const OrderCall& order = orders[task.index];
     OrderAnswer& answer = answers[task.index];
     if (stale) {
-      answer.answer = Answer::kStaleFence;  // a new leader took over meanwhile
+      answer.answer = Answer::kStaleFence;  // A new leader took over during the provider call.
       continue;
     }
     OrderRow& row = locked.orders[order.order_id];

@@ -12,77 +12,93 @@
 
 namespace bookstore::payment {
 
-// One order of a call. `token` is read by Prepare only, `amount` by Prepare and Commit.
+// Executes a two-phase commit call against rows that the caller has loaded and locked. Performs no
+// I/O, so Payments and the simulators' InMemoryPayments share it.
+
+// One order of a batch. Prepare reads `token` and `amount`; Commit reads `amount`.
 struct OrderCall {
   std::string order_id;
   std::string token;
   base::Money amount;
-  causality::VectorClock clock;  // the caller's, with its send event
+  causality::VectorClock clock;  // The coordinator's clock, including its send event.
 };
 
 using participant::OrderAnswer;
 
+// A row of payment.participant, together with the order's outcomes from payment.ledger.
 struct OrderRow {
   State state = State::kNone;
+  // Why the order was refused; empty otherwise.
   std::string reason;
   std::string token;
   base::Money amount;
   causality::VectorClock clock;
-  Facts facts;  // of the ledger
+  Facts facts;
+  // The provider's reason for the authorisation's outcome.
   std::string authorise_reason;
 };
-// One line of the ledger becomes a part of its order's row.
+// Copies one ledger entry into `row`. `step` is one of the step names in provider_steps.h.
 void take_fact(std::string_view step, Outcome outcome, std::string reason, OrderRow& row);
 
+// The columns of payment.vault that Prepare needs.
 struct VaultRow {
   std::string order_id;
   std::string provider_token;
 };
 
-// Everything a call needs to decide; the fence and the orders stay locked until its transaction
+// The rows that a call reads. The fencing token and the orders stay locked until its transaction
 // ends.
 struct LockedRows {
-  uint64_t highest_fence = 0;  // of all calls, this one included
+  uint64_t highest_fence = 0;  // Highest fencing token received, including this call's.
+  // By order id.
   std::map<std::string, OrderRow> orders;
-  std::map<std::string, VaultRow> vault;  // by token
+  std::map<std::string, VaultRow> vault;  // By card token.
 };
 
-// What a transaction has to write: rows (made where `from` is kNone, moved otherwise) and, before
-// the provider is called, an intent for each of its keys, once.
+// A row to write: an insert if `from` is kNone, otherwise an update from that state.
 struct RowWrite {
   std::string order_id;
   State from;
   OrderRow row;
 };
+// A ledger entry that is committed before the provider is called, once per key (docs/protocol.md
+// M1).
 struct Intent {
+  // Idempotency key; see step_key().
   std::string key;
   std::string order_id;
   std::string_view step;
   base::Money amount;
 };
+// Everything that one transaction must write.
 struct Writes {
   std::vector<RowWrite> rows;
   std::vector<Intent> intents;
 };
 
-// What one order of the call still needs of the provider.
+// A provider action that one order of the batch still needs.
 struct Task {
-  size_t index;  // into orders and answers
+  size_t index;  // Index into the call's orders and results.
   Work work;
-  bool asked_before;  // an earlier call may have reached the provider
+  bool asked_before;  // True if an earlier call may have reached the provider.
   std::string provider_token;
   base::Money amount;
 };
 struct Begun {
+  // One per order; kPending for orders that have a task.
   std::vector<OrderAnswer> answers;
   std::vector<Task> tasks;
 };
 
-// A call of the coordinator is these two, with the provider's conversations between them; without
-// tasks the first is all of it. A call of a leader that is not the newest is refused as a whole
-// (docs/protocol.md P3). Pure.
+// Executes the part of a call that precedes the provider calls, and appends the rows and intents to
+// `writes`. If it returns no tasks, the results are final. `host` is this service's name in vector
+// clocks. If `fence` is below `locked.highest_fence`, returns kStaleFence for every order and
+// writes nothing (docs/protocol.md P3).
 Begun begin_call(const std::string& host, Ask ask, uint64_t fence,
                  const std::vector<OrderCall>& orders, LockedRows& locked, Writes& writes);
+// Executes the part that follows the provider calls. `locked` must be reloaded and include the new
+// ledger outcomes. Updates the `results` of begin_call() for the orders in `tasks`; they become
+// kStaleFence if a higher fencing token has arrived in the meantime.
 void finish_call(const std::string& host, Ask ask, uint64_t fence,
                  const std::vector<OrderCall>& orders, const std::vector<Task>& tasks,
                  LockedRows& locked, Writes& writes, std::vector<OrderAnswer>& answers);

@@ -16,9 +16,9 @@ using ::testing::HasSubstr;
 
 const base::Money kPrice{"EUR", 2599};
 
-// Each thing that the provider may do wrong, as a test card or a row of sandbox.fault asks for it,
-// driven by a coordinator that asks until it hears an end. Every story ends with one capture or
-// none, nothing authorised for an order that was given up, and the provider's ledger = ours.
+// Injects each provider fault through a test card or a row of sandbox.fault, and retries like the
+// coordinator until the result is final. Every test must end with at most one capture, no open
+// authorisation for an aborted order, and a payment ledger that matches the provider's.
 class FaultsTest : public PaymentFixture {
  protected:
   void SetUp() override {
@@ -29,14 +29,15 @@ class FaultsTest : public PaymentFixture {
   }
   void TearDown() override {
     if (payments_ == nullptr) return;
-    payments_.reset();  // waits for calls under way: their late facts are written
+    payments_.reset();  // Waits for in-flight calls, so that their late results are written.
     const auto wrong = sql({"SELECT name, subject, expected, found FROM payment.published_audit"});
     for (const auto row : wrong) {
       ADD_FAILURE() << row.text("name") << " " << row.text("subject") << ": expected "
                     << row.text("expected") << ", found " << row.text("found");
     }
   }
-  // A payment process that forgot everything but its rows. It waits a moment only.
+  // Simulates a restart: only the database rows survive. By default, calls return kPending after a
+  // short wait.
   void restart(base::DurationMs pending_after_ms = 40) {
     payments_.reset();
     payments_ = std::make_unique<Payments>(*pool_, *sandbox_,
@@ -46,7 +47,7 @@ class FaultsTest : public PaymentFixture {
     const std::string order = new_order();
     return {order, vault_card(order, number), kPrice, {}};
   }
-  // An order whose provider misbehaves at a step.
+  // Returns a new order with a fault of `kind` armed for `step`.
   OrderCall new_call_with(const std::string& step, const std::string& kind, int64_t delay_ms = 0,
                           int64_t calls = 1) {
     const OrderCall call = new_call();
@@ -64,7 +65,8 @@ class FaultsTest : public PaymentFixture {
     EXPECT_TRUE(answers.ok()) << answers.status();
     return answers.ok() ? answers->front() : OrderAnswer{};
   }
-  // Asks as the coordinator does: while it is pending, again. Counts the pendings.
+  // Retries while the result is kPending, as the coordinator does. Counts those results in
+  // pending_count_.
   OrderAnswer drive(Ask what, const OrderCall& call) {
     const auto by = deadline();
     for (pendings_ = 0; !by.passed(clock_); ++pendings_) {
@@ -94,30 +96,30 @@ class FaultsTest : public PaymentFixture {
   int pendings_ = 0;
 };
 
-TEST_F(FaultsTest, ARequestThatIsLostIsAskedAgainByTheSameKey) {
+TEST_F(FaultsTest, LostRequestIsRetriedWithSameKey) {
   for (const char* step : {"authorise", "capture"}) {
     expect_charged_once(new_call_with(step, "lost_before", 0, 3));
   }
 }
 
-TEST_F(FaultsTest, ASilentProviderIsToldWithTheOrderAndSoIsItsAnswer) {
+TEST_F(FaultsTest, LogsTimeoutAndLaterResponseWithOrderId) {
   const telemetry::CapturedLog log;
   const OrderCall call = new_call_with("capture", "lost_before");
   expect_charged_once(call);
-  EXPECT_THAT(log.of("provider_silent"),
-              ElementsAre(HasSubstr("order_id=" + call.order_id + " step=capture ms=")));
-  EXPECT_THAT(log.of("provider_answered"),
-              ElementsAre(HasSubstr("order_id=" + call.order_id + " step=capture ms=")));
+  EXPECT_THAT(log.of("provider_timed_out"),
+              ElementsAre(HasSubstr("order_id=" + call.order_id + " step=capture duration_ms=")));
+  EXPECT_THAT(log.of("provider_responded"),
+              ElementsAre(HasSubstr("order_id=" + call.order_id + " step=capture duration_ms=")));
 }
 
-TEST_F(FaultsTest, AnAnswerThatIsLostIsFoundByItsKey) {
+TEST_F(FaultsTest, LostResponseIsRecoveredByLookup) {
   for (const char* step : {"authorise", "capture"}) {
     expect_charged_once(new_call_with(step, "lost_after", 0, 1));
   }
 }
 
-TEST_F(FaultsTest, AQuestionAfterALostAnswerMayBeLostToo) {
-  restart(/*pending_after_ms=*/10'000);  // only what is lost is pending, however slow the machine
+TEST_F(FaultsTest, LostLookupIsRetried) {
+  restart(/*pending_after_ms=*/10'000);  // Only lost calls are pending, even on a slow host.
   const OrderCall call = new_call_with("authorise", "lost_after");
   arm(call, "lookup", "lost_before", 0, 3);
   EXPECT_EQ(drive(Ask::kPrepare, call).answer, Answer::kPrepared);
@@ -125,8 +127,8 @@ TEST_F(FaultsTest, AQuestionAfterALostAnswerMayBeLostToo) {
   expect_charged_once(call);
 }
 
-TEST_F(FaultsTest, ALateAnswerIsTakenUpWhenItComes) {
-  restart(/*pending_after_ms=*/400);  // a call without a fault is never so slow
+TEST_F(FaultsTest, LateResponseIsRecordedOnArrival) {
+  restart(/*pending_after_ms=*/400);  // A call without a fault finishes well within this.
   for (const char* step : {"authorise", "capture"}) {
     const OrderCall call = new_call_with(step, "late", 1'000);
     expect_charged_once(call);
@@ -134,13 +136,13 @@ TEST_F(FaultsTest, ALateAnswerIsTakenUpWhenItComes) {
   }
 }
 
-TEST_F(FaultsTest, ALateEffectHappensOnce) {
+TEST_F(FaultsTest, DelayedRequestTakesEffectOnce) {
   for (const char* step : {"authorise", "capture"}) {
     expect_charged_once(new_call_with(step, "slow", 200));
   }
 }
 
-TEST_F(FaultsTest, ADeathWhileTheProviderIsSlowChangesNothing) {
+TEST_F(FaultsTest, RestartDuringSlowProviderCallChargesOnce) {
   for (const char* step : {"authorise", "capture"}) {
     const OrderCall call = new_call_with(step, "slow", 120);
     const Ask what = step == std::string("authorise") ? Ask::kPrepare : Ask::kCommit;
@@ -157,18 +159,18 @@ TEST_F(FaultsTest, ADeathWhileTheProviderIsSlowChangesNothing) {
   }
 }
 
-TEST_F(FaultsTest, AnAnswerThatComesTwiceIsOneEffect) {
+TEST_F(FaultsTest, DuplicateRequestTakesEffectOnce) {
   const OrderCall call = new_call_with("authorise", "twice");
   arm(call, "capture", "twice");
   expect_charged_once(call);
 }
 
-TEST_F(FaultsTest, ASilentProviderIsPendingUntilItSpeaks) {
+TEST_F(FaultsTest, ChargesOnceAfterUnresponsiveProviderRecovers) {
   restart(/*pending_after_ms=*/20);
   expect_charged_once(new_call_with("any", "silent", 300));
 }
 
-TEST_F(FaultsTest, AnAbortWhileTheProviderIsSilentWaitsForItsWord) {
+TEST_F(FaultsTest, AbortIsPendingWhileProviderIsUnresponsive) {
   restart(/*pending_after_ms=*/20);
   const OrderCall call = new_call_with("any", "silent", 300);
   EXPECT_EQ(ask(Ask::kPrepare, call).answer, Answer::kPending);
@@ -178,17 +180,17 @@ TEST_F(FaultsTest, AnAbortWhileTheProviderIsSilentWaitsForItsWord) {
   EXPECT_EQ(drive(Ask::kPrepare, call).answer, Answer::kAborted);
 }
 
-TEST_F(FaultsTest, AnAuthorisationThatArrivesAfterItsAbortFindsTheKeyClosed) {
+TEST_F(FaultsTest, AuthorisationArrivingAfterAbortFindsKeyClosed) {
   restart(/*pending_after_ms=*/10);
   const OrderCall call = new_call_with("authorise", "slow", 300);
   EXPECT_EQ(ask(Ask::kPrepare, call).answer, Answer::kPending);
   EXPECT_EQ(drive(Ask::kAbort, call).answer, Answer::kAborted);
-  payments_.reset();  // the authorisation has arrived by now
+  payments_.reset();  // Waits until the delayed authorisation has arrived.
   EXPECT_EQ(at_provider(call), "authorise closed");
   restart();
 }
 
-TEST_F(FaultsTest, AnAbortVoidsOnceWhateverIsLost) {
+TEST_F(FaultsTest, AbortVoidsOnceDespiteFaults) {
   for (const char* kind : {"lost_before", "lost_after", "twice", "late", "slow"}) {
     const OrderCall call = new_call_with("void", kind, 60);
     arm(call, "cancel", kind, 60);
@@ -198,7 +200,7 @@ TEST_F(FaultsTest, AnAbortVoidsOnceWhateverIsLost) {
   }
 }
 
-TEST_F(FaultsTest, ADeclineIsARefusalForGood) {
+TEST_F(FaultsTest, DeclinedAuthorisationIsFinal) {
   const OrderCall call = new_call_with("authorise", "refused");
   const auto refused = drive(Ask::kPrepare, call);
   EXPECT_EQ(refused.answer, Answer::kRefused);
@@ -208,7 +210,7 @@ TEST_F(FaultsTest, ADeclineIsARefusalForGood) {
   EXPECT_EQ(at_provider(call), "authorise declined");
 }
 
-TEST_F(FaultsTest, ACaptureRefusedForGoodIsVoided) {
+TEST_F(FaultsTest, AbortVoidsAfterDeclinedCapture) {
   const OrderCall call = new_call_with("capture", "refused");
   EXPECT_EQ(drive(Ask::kPrepare, call).answer, Answer::kPrepared);
   for (int i = 0; i < 2; ++i) EXPECT_EQ(drive(Ask::kCommit, call).reason, "capture_refused");
@@ -216,7 +218,7 @@ TEST_F(FaultsTest, ACaptureRefusedForGoodIsVoided) {
   EXPECT_EQ(at_provider(call), "authorise approved; capture declined; void approved");
 }
 
-TEST_F(FaultsTest, AnotherAmountAuthorisedIsNeverCapturedAndCanBeGivenUp) {
+TEST_F(FaultsTest, WrongAuthorisedAmountBlocksCaptureButAllowsAbort) {
   const OrderCall call = new_call_with("authorise", "other_amount");
   for (int i = 0; i < 2; ++i) {
     const auto differs = drive(Ask::kPrepare, call);
@@ -228,7 +230,7 @@ TEST_F(FaultsTest, AnotherAmountAuthorisedIsNeverCapturedAndCanBeGivenUp) {
   EXPECT_EQ(at_provider(call), "authorise approved; void approved");
 }
 
-TEST_F(FaultsTest, AnotherAmountCapturedStaysForAPersonToLookAt) {
+TEST_F(FaultsTest, WrongCapturedAmountIsProtocolViolation) {
   const OrderCall call = new_call_with("capture", "other_amount");
   EXPECT_EQ(drive(Ask::kPrepare, call).answer, Answer::kPrepared);
   for (int i = 0; i < 2; ++i) EXPECT_EQ(drive(Ask::kCommit, call).reason, "capture_differs");
@@ -238,7 +240,7 @@ TEST_F(FaultsTest, AnotherAmountCapturedStaysForAPersonToLookAt) {
   EXPECT_EQ(ledger[0].text("reason"), "approved 2600 EUR instead");
 }
 
-TEST_F(FaultsTest, AVoidRefusedForGoodIsNeverAcknowledged) {
+TEST_F(FaultsTest, DeclinedVoidIsProtocolViolation) {
   const OrderCall call = new_call_with("void", "refused");
   EXPECT_EQ(drive(Ask::kPrepare, call).answer, Answer::kPrepared);
   for (int i = 0; i < 2; ++i) {
@@ -248,7 +250,7 @@ TEST_F(FaultsTest, AVoidRefusedForGoodIsNeverAcknowledged) {
   }
 }
 
-TEST_F(FaultsTest, OrdersOfASilentProviderDoNotStarveTheOthers) {
+TEST_F(FaultsTest, RetriesDoNotStarveFirstAttempts) {
   payments_ = std::make_unique<Payments>(
       *pool_, *sandbox_,
       Payments::Config{.pending_after_ms = 20, .provider_ms = 1'000, .provider_threads = 2});
@@ -257,15 +259,15 @@ TEST_F(FaultsTest, OrdersOfASilentProviderDoNotStarveTheOthers) {
   ASSERT_TRUE(payments_->call(Ask::kPrepare, 1, silent, deadline()).ok());
   const auto by = deadline();
   while (payments_->provider_counters().unknown < 2) ASSERT_FALSE(by.passed(clock_));
-  // Asked again, they have a thread of their own, and those for first questions are free.
+  // The retries run in the retry pool, which leaves the first-attempt pool free.
   ASSERT_TRUE(payments_->call(Ask::kPrepare, 1, silent, deadline()).ok());
   EXPECT_EQ(drive(Ask::kPrepare, new_call()).answer, Answer::kPrepared);
   EXPECT_EQ(payments_->provider_counters().unknown, 2u);
 }
 
-// The cards of README.md, by the beginning of their number: what becomes of an order that is paid
-// with one. The delays of the cards are real, so only the quick ones run here.
-TEST_F(FaultsTest, TheScenarioCardsDoWhatTheReadmeSays) {
+// Checks the provider's final ledger for the scenario cards in README.md. The cards' delays are
+// real time, so only the fast scenarios run here.
+TEST_F(FaultsTest, ScenarioCardsBehaveAsDocumented) {
   restart(/*pending_after_ms=*/10'000);
   const std::map<std::string, std::string> quick = {
       {"4000009901000003", "authorise approved; capture approved"},

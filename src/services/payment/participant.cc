@@ -25,7 +25,8 @@ Decision contradiction(State state, std::string_view reason) {
   return {Answer::kContradiction, state, Work::kNone, reason};
 }
 
-// What the provider did that a person must look at; empty for nothing.
+// Returns the reason code if a provider outcome blocks `phase` and needs an operator, otherwise an
+// empty string.
 std::string_view mishap(State state, Ask ask, const Facts& facts) {
   if (state == State::kPreparing && ask == Ask::kPrepare && facts.authorise == Outcome::kDiffers) {
     return "amount_differs";
@@ -61,7 +62,7 @@ Decision prepare(State state, const Circumstances& circumstances) {
     case State::kAborted:
       return {Answer::kAborted, state};
   }
-  BOOKSTORE_CHECK(false, "no such state");
+  BOOKSTORE_CHECK(false, "invalid payment state");
 }
 
 Decision commit(State state, const Circumstances& circumstances) {
@@ -103,7 +104,7 @@ Decision abort(State state) {
     case State::kCommitted:
       return contradiction(state, "was_committed");
   }
-  BOOKSTORE_CHECK(false, "no such state");
+  BOOKSTORE_CHECK(false, "invalid payment state");
 }
 
 Decision answer_call(State state, Ask ask, const Circumstances& circumstances) {
@@ -115,7 +116,7 @@ Decision answer_call(State state, Ask ask, const Circumstances& circumstances) {
     case Ask::kAbort:
       return abort(state);
   }
-  BOOKSTORE_CHECK(false, "no such ask");
+  BOOKSTORE_CHECK(false, "invalid two-phase commit phase");
 }
 
 }  // namespace

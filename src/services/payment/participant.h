@@ -7,7 +7,10 @@
 
 namespace bookstore::payment {
 
-// What an order's row says; kNone is no row. The states in -ing wait for the provider.
+// The state machine of an order in the payment participant. Performs no I/O.
+
+// State of an order's row. kNone means that there is no row, and kRefused is a vote to abort. In
+// kPreparing, kCommitting and kAborting, the order waits for the provider.
 enum class State {
   kNone,
   kPreparing,
@@ -22,49 +25,63 @@ enum class State {
 using participant::Answer;
 using participant::Ask;
 using participant::name_of;
-// What the provider must be asked now.
+// The provider calls that an order needs next.
 enum class Work { kNone, kAuthorise, kCapture, kCancelAndVoid };
 
-// What the provider's ledger says of one step of an order. kDiffers: it approved another amount
-// than it was asked for, so that nothing may be built on it.
+// Outcome of one provider step, as stored in payment.ledger. kClosed means that the idempotency key
+// was canceled. kAmountMismatch means that the provider approved a different amount than requested;
+// it never counts as an approval.
 enum class Outcome { kUnknown, kApproved, kDeclined, kClosed, kNotNeeded, kDiffers };
 
+// The ledger outcomes of one order, by step.
 struct Facts {
   Outcome authorise = Outcome::kUnknown;
   Outcome capture = Outcome::kUnknown;
-  Outcome cancel = Outcome::kUnknown;  // kClosed once the key refuses every later call
-  Outcome void_ = Outcome::kUnknown;   // kNotNeeded when nothing had been approved
+  Outcome cancel = Outcome::kUnknown;  // kClosed once the authorisation's key is closed.
+  Outcome void_ = Outcome::kUnknown;  // kNotNeeded if nothing was authorised.
 };
 
-// What only the row, the ledger and the call together can say.
+// Inputs of decide() that are derived from the request, the order's row, the vault and the ledger.
 struct Circumstances {
-  // Why a new order cannot even be tried ("unknown_token"); empty when it can.
+  // Reason to refuse a new order without calling the provider ("unknown_token"), or empty.
   std::string_view refusal = {};
-  // The call names the amount and token that the row was prepared with; true without a row.
+  // False if the request's amount or token differs from the one in the order's row.
   bool same_payment = true;
   Facts facts = {};
 };
 
 struct Decision {
-  Answer answer;  // kPending exactly when there is work
+  Answer answer;  // kPending if and only if `action` is not kNone.
   State next;
   Work work = Work::kNone;
-  std::string_view reason = {};  // of a refusal that is new, or of a contradiction
-  State learned = State::kNone;  // where the facts alone had led; between the state and `next`
+  // Set for a vote to abort without a provider call, and for a protocol violation.
+  std::string_view reason = {};
+  State learned = State::kNone;  // State after apply_outcomes(), before the request is applied.
 };
 
-// The transition table, the only one. Facts first: preparing → prepared | refused, committing →
-// committed | capture_refused, aborting → aborted. Then the call: none → preparing; prepared →
-// committing; preparing, prepared, capture_refused → aborting; Abort of an unknown order is
-// remembered as aborted. Asking again gives the answer again; Abort of a refused order is
-// acknowledged as aborted and leaves the refusal. What can never be, and what the provider did
-// that no further call mends (another amount approved or captured, a void refused), is a
-// contradiction.
+// Returns the result, next state and provider action of `phase` for an order in `state`. First
+// applies the ledger outcomes (see apply_outcomes()), then the request:
+//
+//   Prepare: none → preparing | refused
+//   Commit:  prepared → committing
+//   Abort:   preparing, prepared, capture_refused → aborting; none → aborted
+//
+// A repeated request returns the same result. Abort of a refused order returns kAborted, but the
+// row stays refused. The result is kProtocolViolation if the request is impossible in the order's
+// state, or if the provider did something that no retry can repair: it authorised or captured a
+// different amount, or declined a capture or void.
 Decision decide(State state, Ask ask, const Circumstances& circumstances = {});
 
-// Where the facts lead a waiting state; any other state stays.
+// Returns the state that follows from the provider's outcomes. Other states, and states whose
+// outcome is still unknown, are returned unchanged.
+//
+//   preparing  → prepared | refused
+//   committing → committed | capture_refused
+//   aborting   → aborted
 State learn(State state, const Facts& facts);
 
+// Convert between values and their names in the database. The parse functions return nullopt for an
+// unknown name.
 std::string_view name_of(State state);
 std::string_view name_of(Outcome outcome);
 std::optional<State> state_named(std::string_view name);

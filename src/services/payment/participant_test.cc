@@ -14,7 +14,7 @@ constexpr Ask kAsks[] = {Ask::kPrepare, Ask::kCommit, Ask::kAbort};
 constexpr Outcome kOutcomes[] = {Outcome::kUnknown, Outcome::kApproved,  Outcome::kDeclined,
                                  Outcome::kClosed,  Outcome::kNotNeeded, Outcome::kDiffers};
 
-// Every call under every circumstance.
+// Calls `check` for every combination of state, phase, rejection and same_payment.
 template <class Check>
 void for_each_call(Check check) {
   for (const State state : kStates) {
@@ -40,13 +40,13 @@ std::vector<Facts> all_facts() {
   return all;
 }
 
-TEST(PaymentParticipant, PendingMeansWorkAndNothingElseDoes) {
+TEST(PaymentParticipant, ResultIsPendingExactlyWhenProviderActionIsNeeded) {
   for_each_call([](State, Ask, const Decision& decision) {
     EXPECT_EQ(decision.answer == Answer::kPending, decision.work != Work::kNone);
   });
 }
 
-TEST(PaymentParticipant, NothingLeavesATerminalState) {
+TEST(PaymentParticipant, TerminalStatesNeverChange) {
   for (const State end : {State::kRefused, State::kCommitted, State::kAborted}) {
     for_each_call([&](State state, Ask, const Decision& decision) {
       EXPECT_TRUE(state != end || decision.next == end);
@@ -55,7 +55,7 @@ TEST(PaymentParticipant, NothingLeavesATerminalState) {
   }
 }
 
-TEST(PaymentParticipant, AContradictionMovesNothing) {
+TEST(PaymentParticipant, ProtocolViolationKeepsState) {
   for_each_call([](State state, Ask, const Decision& decision) {
     if (decision.answer != Answer::kContradiction) return;
     EXPECT_EQ(decision.next, state);
@@ -63,9 +63,9 @@ TEST(PaymentParticipant, AContradictionMovesNothing) {
   });
 }
 
-TEST(PaymentParticipant, WhatMayBeCapturedIsNeverVoidedAndTheOtherWayRound) {
-  // From the moment a capture may have gone out until it was refused, Abort is a contradiction;
-  // from the moment a void may have gone out, Commit is one.
+TEST(PaymentParticipant, CaptureAndVoidAreMutuallyExclusive) {
+  // Once a capture may have been sent, Abort is a protocol violation unless the capture is
+  // declined. Once a void may have been sent, Commit is a protocol violation.
   for (const State state : {State::kCommitting, State::kCommitted}) {
     EXPECT_EQ(decide(state, Ask::kAbort).answer, Answer::kContradiction);
   }
@@ -76,7 +76,7 @@ TEST(PaymentParticipant, WhatMayBeCapturedIsNeverVoidedAndTheOtherWayRound) {
   EXPECT_EQ(decide(State::kCaptureRefused, Ask::kAbort).work, Work::kCancelAndVoid);
 }
 
-TEST(PaymentParticipant, AnotherAmountIsNeverCaptured) {
+TEST(PaymentParticipant, CommitWithDifferentAmountIsProtocolViolation) {
   for (const State state : {State::kPrepared, State::kCommitting, State::kCommitted}) {
     const Decision decision = decide(state, Ask::kCommit, {.same_payment = false});
     EXPECT_EQ(decision.answer, Answer::kContradiction);
@@ -85,19 +85,19 @@ TEST(PaymentParticipant, AnotherAmountIsNeverCaptured) {
   }
 }
 
-TEST(PaymentParticipant, NothingIsBuiltOnWhatTheProviderDidOtherwiseThanAsked) {
+TEST(PaymentParticipant, UnexpectedProviderOutcomeIsProtocolViolation) {
   const Decision prepare =
       decide(State::kPreparing, Ask::kPrepare, {.facts = {.authorise = Outcome::kDiffers}});
   EXPECT_EQ(prepare.answer, Answer::kContradiction);
   EXPECT_EQ(prepare.reason, "amount_differs");
-  // It can be given up, and only that.
+  // After an authorisation of the wrong amount, only Abort is possible.
   EXPECT_EQ(
       decide(State::kPreparing, Ask::kCommit, {.facts = {.authorise = Outcome::kDiffers}}).answer,
       Answer::kContradiction);
   EXPECT_EQ(
       decide(State::kPreparing, Ask::kAbort, {.facts = {.authorise = Outcome::kDiffers}}).work,
       Work::kCancelAndVoid);
-  // What was captured stays: a person must look.
+  // A capture of the wrong amount can be neither committed nor aborted; it needs an operator.
   for (const Ask ask : {Ask::kCommit, Ask::kAbort}) {
     EXPECT_EQ(decide(State::kCommitting, ask, {.facts = {.capture = Outcome::kDiffers}}).answer,
               Answer::kContradiction);
@@ -106,7 +106,7 @@ TEST(PaymentParticipant, NothingIsBuiltOnWhatTheProviderDidOtherwiseThanAsked) {
             "void_refused");
 }
 
-TEST(PaymentParticipant, AskingAgainAnswersAgain) {
+TEST(PaymentParticipant, RepeatedRequestReturnsSameDecision) {
   for_each_call([](State state, Ask ask, const Decision& first) {
     if (first.next == State::kNone || first.answer == Answer::kContradiction) return;
     const Decision second = decide(first.next, ask);
@@ -116,7 +116,7 @@ TEST(PaymentParticipant, AskingAgainAnswersAgain) {
   });
 }
 
-TEST(PaymentParticipant, AbortIsAcknowledgedOnlyWhenTheKeyIsClosedAndNothingIsLeft) {
+TEST(PaymentParticipant, AbortCompletesOnlyAfterKeyIsClosedAndAuthorisationVoided) {
   for (const Facts& facts : all_facts()) {
     const bool left = facts.void_ != Outcome::kApproved && facts.void_ != Outcome::kNotNeeded;
     const bool done = facts.cancel == Outcome::kClosed && !left;
@@ -124,8 +124,8 @@ TEST(PaymentParticipant, AbortIsAcknowledgedOnlyWhenTheKeyIsClosedAndNothingIsLe
   }
 }
 
-TEST(PaymentParticipant, FactsAndCallsTogetherMakeEveryMoveOfALife) {
-  // A call takes facts up and then decides, in one write: these pairs are what a row may do.
+TEST(PaymentParticipant, ProducesExactlyTheLegalTransitions) {
+  // A call applies the outcomes and the request in one write, so a row can skip a state.
   std::set<std::pair<std::string_view, std::string_view>> moves;
   for (const State state : kStates) {
     for (const Facts& facts : all_facts()) {
@@ -149,7 +149,7 @@ TEST(PaymentParticipant, FactsAndCallsTogetherMakeEveryMoveOfALife) {
   EXPECT_EQ(moves, expected);
 }
 
-TEST(PaymentParticipant, NamesAreReadBack) {
+TEST(PaymentParticipant, NamesRoundTrip) {
   for (const State state : kStates) EXPECT_EQ(state_named(name_of(state)), state);
   for (const Outcome outcome : kOutcomes) EXPECT_EQ(outcome_named(name_of(outcome)), outcome);
   EXPECT_EQ(state_named("paid"), std::nullopt);

@@ -19,9 +19,9 @@ using postgres::Transaction;
 
 constexpr size_t kTokenMax = 64;
 constexpr base::DurationMs kLateWriteMs = 5'000;
-// What the last transaction and the reply need of the caller's deadline.
+// Part of the caller's deadline that is reserved for the second transaction and the reply.
 constexpr base::DurationMs kFinishReserveMs = 300;
-constexpr int kProviderLinesASecond = 5;  // each names its order
+constexpr int kProviderLinesASecond = 5;  // More than one, because each line names an order.
 
 bool valid_amount(const base::Money& amount) {
   if (amount.minor <= 0 || amount.currency.size() != 3) return false;
@@ -37,10 +37,12 @@ absl::Status check_shape(Ask ask, uint64_t fence, const std::vector<OrderCall>& 
   BOOKSTORE_RETURN_IF_ERROR(participant::check_call(fence, order_ids));
   for (const OrderCall& order : orders) {
     if (ask == Ask::kPrepare && (order.token.empty() || order.token.size() > kTokenMax)) {
-      return absl::InvalidArgumentError("a token is not well formed");
+      return absl::InvalidArgumentError(
+          absl::StrCat("order ", order.order_id, " has a missing or oversized card token"));
     }
     if (ask != Ask::kAbort && !valid_amount(order.amount)) {
-      return absl::InvalidArgumentError("an amount is not well formed");
+      return absl::InvalidArgumentError(absl::StrCat(
+          "order ", order.order_id, " needs a positive amount and a three-letter currency code"));
     }
   }
   return absl::OkStatus();
@@ -51,7 +53,7 @@ bool has_ended(const OrderAnswer& answer) {
          answer.answer == Answer::kRefused;
 }
 
-// The two transactions of a call.
+// Return the crash injection points of a call's first and second transaction.
 constexpr base::DurableWrite intent_of(Ask ask) {
   using base::DurableWrite;
   if (ask == Ask::kPrepare) return DurableWrite::kAuthoriseIntent;
@@ -69,18 +71,18 @@ std::vector<Fact> flatten(std::vector<std::vector<Fact>> facts) {
   return all;
 }
 
-// That nobody knows what the provider did for an order, and that it is known at last.
+// Logs that a provider action failed with an unknown outcome, or that its retry got a response.
 void tell(const std::string& order_id, Work work, const absl::Status& answer,
           base::DurationMs took_ms) {
   const std::string_view step = work == Work::kAuthorise ? kAuthoriseStep
                                 : work == Work::kCapture ? kCaptureStep
                                                          : kCancelStep;
-  telemetry::Throttle(answer.ok() ? "provider_answered" : "provider_silent", "", 1'000,
+  telemetry::Throttle(answer.ok() ? "provider_responded" : "provider_timed_out", "", 1'000,
                       kProviderLinesASecond)
       .log(answer.ok() ? telemetry::Level::kInfo : telemetry::Level::kWarning,
            {{"order_id", order_id},
             {"step", std::string(step)},
-            {"ms", std::to_string(took_ms)},
+            {"duration_ms", std::to_string(took_ms)},
             {"error", answer.ok() ? "" : base::describe(answer)}});
 }
 
@@ -92,7 +94,7 @@ Payments::Payments(postgres::Pool& pool, Provider& provider, Config config)
       config_(std::move(config)),
       provider_calls_(pool.clock(), config_.provider_threads, config_.provider_queue,
                       config_.provider_ms, [this](const std::vector<Fact>& facts) {
-                        // A failure here costs nothing but a question by the same key later.
+                        // A failed write is harmless: the next call looks up the same key.
                         write_facts(pool_, facts,
                                     base::Deadline::after(pool_.clock(), kLateWriteMs))
                             .IgnoreError();
@@ -175,7 +177,8 @@ std::vector<Fact> Payments::ask_provider(const std::vector<OrderCall>& orders,
   std::vector<std::shared_ptr<ProviderCalls::Ticket>> tickets;
   for (const Task& task : tasks) {
     const std::string& order_id = orders[task.index].order_id;
-    // Authorise and the cancel that overtakes it are two calls; the provider decides who was first.
+    // The key includes the action, so that a cancel does not join an in-flight authorisation. The
+    // two may race; the provider serialises them.
     const auto name = absl::StrCat(order_id, ":", static_cast<int>(task.work));
     tickets.push_back(provider_calls_.start(name, task.asked_before, job_for(order_id, task)));
   }

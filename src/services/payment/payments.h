@@ -18,29 +18,37 @@ namespace bookstore::payment {
 
 using participant::kBatchOrdersMax;
 
-// The participant: authorise, capture, void. A call is
-//   1. one transaction that moves the rows and commits an intent for each provider call,
-//   2. the provider calls, outside any transaction, waited for until `pending_after_ms`,
-//   3. one transaction that writes what the provider said and moves the rows on.
-// What comes later than that is written to the ledger when it comes and taken up by the next call.
-// Dying anywhere loses nothing: asking again asks the provider by the same keys. Any thread.
+// Payments is the payment participant on PostgreSQL, behind the Payment gRPC service. Prepare
+// authorises, Commit captures and Abort voids. A call has three steps:
+//   1. One transaction updates the order rows and commits an intent for each provider call.
+//   2. The provider calls run outside any transaction, and are awaited for `pending_after_ms`.
+//   3. One transaction writes the provider's results and advances the rows.
+// A result that arrives later is written to the ledger on arrival and applied by the next call. A
+// crash at any point is safe, because a retry uses the same idempotency keys. Thread-safe.
 class Payments {
  public:
   struct Config {
-    std::string host = "payment";  // our name in the clocks
+    std::string host = "payment";  // This service's name in vector clocks.
+    // Time until a call returns kPending.
     base::DurationMs pending_after_ms = 1'500;
-    base::DurationMs provider_ms = 5'000;  // of one conversation
+    base::DurationMs provider_ms = 5'000;  // Timeout of one provider action.
+    // Threads for first attempts; retries get half as many.
     size_t provider_threads = 32;
+    // Queue capacity of each of the two thread pools.
     size_t provider_queue = 256;
-    // After every call that ended a payment (committed, aborted, refused). Must not wait.
+    // Invoked after each call in which a payment was committed, aborted or refused. Must not block.
     std::function<void()> payment_ended = [] {};
   };
-  // `pool` and `provider` outlive it.
+  // `pool` and `provider` must outlive this object.
   Payments(postgres::Pool& pool, Provider& provider, Config config);
 
-  // The answers in the order of the calls; the same order id twice or a malformed order is
-  // INVALID_ARGUMENT for the whole call. An error status means that nobody knows how far it got:
-  // ask again, every call is idempotent. A call without orders changes nothing, not even the fence.
+  // Executes `phase` for `orders` under the fencing token `fence`, and returns one result per
+  // order, in the same order. Blocks on the database and the provider. An empty batch changes
+  // nothing, not even the highest fencing token.
+  //
+  // Returns INVALID_ARGUMENT for the whole call if any part is malformed or an order id is
+  // repeated. After any other error the outcome is unknown; calls are idempotent, so the caller
+  // retries.
   absl::StatusOr<std::vector<OrderAnswer>> call(Ask ask, uint64_t fence,
                                                 const std::vector<OrderCall>& orders,
                                                 base::Deadline deadline);

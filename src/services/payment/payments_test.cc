@@ -29,7 +29,7 @@ class PaymentsTest : public PaymentFixture {
     if (line_) line_->speak();
     payments_.reset();
   }
-  // What is left after the process died is in the database.
+  // Simulates a restart: only the database rows survive.
   void restart(base::DurationMs pending_after_ms = 10'000) {
     payments_.reset();
     payments_ = std::make_unique<Payments>(*pool_, *line_,
@@ -47,7 +47,7 @@ class PaymentsTest : public PaymentFixture {
     const std::string order = new_order();
     return {order, vault_card(order, number), kPaymentsPrice, {}};
   }
-  // "authorise approved; void approved": what the provider's own ledger says of an order.
+  // Returns the provider's ledger for `order`, e.g. "authorise approved; void approved".
   std::string at_provider(const OrderCall& order) {
     std::string text;
     const auto rows = sql({"SELECT kind, outcome FROM sandbox.published_ledger "
@@ -86,7 +86,7 @@ TEST_F(PaymentsTest, AuthorisesThenCapturesOnce) {
   EXPECT_EQ(ask_one(Ask::kAbort, 1, order).answer, Answer::kContradiction);
 }
 
-TEST_F(PaymentsTest, ADeclinedCardIsRefusedForGood) {
+TEST_F(PaymentsTest, DeclinedCardIsRefusedPermanently) {
   const OrderCall order = new_call("4000000000000002");
   const auto refused = ask_one(Ask::kPrepare, 1, order);
   EXPECT_EQ(refused.answer, Answer::kRefused);
@@ -96,7 +96,7 @@ TEST_F(PaymentsTest, ADeclinedCardIsRefusedForGood) {
   EXPECT_EQ(at_provider(order), "authorise declined");
 }
 
-TEST_F(PaymentsTest, AbortVoidsWhatWasAuthorised) {
+TEST_F(PaymentsTest, AbortVoidsAuthorisation) {
   const OrderCall order = new_call();
   ask_one(Ask::kPrepare, 1, order);
   EXPECT_EQ(ask_one(Ask::kAbort, 1, order).answer, Answer::kAborted);
@@ -106,21 +106,21 @@ TEST_F(PaymentsTest, AbortVoidsWhatWasAuthorised) {
   EXPECT_EQ(ask_one(Ask::kPrepare, 1, order).answer, Answer::kAborted);
 }
 
-TEST_F(PaymentsTest, AbortBeforePrepareWins) {
+TEST_F(PaymentsTest, PrepareAfterAbortAuthorisesNothing) {
   const OrderCall order = new_call();
   EXPECT_EQ(ask_one(Ask::kAbort, 1, order).answer, Answer::kAborted);
   EXPECT_EQ(ask_one(Ask::kPrepare, 1, order).answer, Answer::kAborted);
   EXPECT_EQ(at_provider(order), "");
 }
 
-TEST_F(PaymentsTest, ATokenOfAnotherOrderIsRefused) {
+TEST_F(PaymentsTest, RefusesTokenOfAnotherOrder) {
   OrderCall order = new_call();
   order.order_id = new_order();
   EXPECT_EQ(ask_one(Ask::kPrepare, 1, order).reason, "unknown_token");
   EXPECT_EQ(at_provider(order), "");
 }
 
-TEST_F(PaymentsTest, AnotherAmountIsAContradiction) {
+TEST_F(PaymentsTest, DifferentAmountIsProtocolViolation) {
   OrderCall order = new_call();
   ask_one(Ask::kPrepare, 1, order);
   order.amount.minor += 1;
@@ -130,7 +130,7 @@ TEST_F(PaymentsTest, AnotherAmountIsAContradiction) {
   EXPECT_EQ(ask_one(Ask::kCommit, 1, order).answer, Answer::kCommitted);
 }
 
-TEST_F(PaymentsTest, ACaptureRefusedForGoodCanOnlyBeVoided) {
+TEST_F(PaymentsTest, DeclinedCaptureAllowsOnlyAbort) {
   const OrderCall order = new_call();
   ask_one(Ask::kPrepare, 1, order);
   line_->refuse_captures = true;
@@ -143,14 +143,14 @@ TEST_F(PaymentsTest, ACaptureRefusedForGoodCanOnlyBeVoided) {
   EXPECT_EQ(at_provider(order), "authorise approved; void approved");
 }
 
-TEST_F(PaymentsTest, ASilentProviderIsPendingAndItsLateAnswerIsTakenUp) {
+TEST_F(PaymentsTest, PrepareIsPendingUntilProviderResponds) {
   restart(/*pending_after_ms=*/30);
   const OrderCall order = new_call();
   line_->fall_silent();
   EXPECT_EQ(ask_one(Ask::kPrepare, 1, order).answer, Answer::kPending);
   EXPECT_EQ(ask_one(Ask::kPrepare, 1, order).answer, Answer::kPending);
-  EXPECT_EQ(payments_->provider_counters().started, 1u);  // the second joined the first
-  EXPECT_EQ(ledger(order), "authorise unknown");          // the intent was there before the call
+  EXPECT_EQ(payments_->provider_counters().started, 1u);  // The second call joined the first.
+  EXPECT_EQ(ledger(order), "authorise unknown");  // The intent precedes the call.
   line_->speak();
   while (ask_one(Ask::kPrepare, 1, order).answer == Answer::kPending) {
   }
@@ -158,7 +158,7 @@ TEST_F(PaymentsTest, ASilentProviderIsPendingAndItsLateAnswerIsTakenUp) {
   EXPECT_EQ(at_provider(order), "authorise approved");
 }
 
-TEST_F(PaymentsTest, DyingAfterTheProvidersEffectLosesNothingAndDoesNothingTwice) {
+TEST_F(PaymentsTest, RestartAfterLostResponseChargesOnce) {
   const OrderCall order = new_call();
   for (const Ask what : {Ask::kPrepare, Ask::kCommit}) {
     line_->fault = [] { return BadLine::Fault::kReplyLost; };
@@ -172,7 +172,7 @@ TEST_F(PaymentsTest, DyingAfterTheProvidersEffectLosesNothingAndDoesNothingTwice
   EXPECT_EQ(at_provider(order), "authorise approved; capture approved");
 }
 
-TEST_F(PaymentsTest, OneSilentOrderDoesNotHoldUpTheOthersOfItsBatch) {
+TEST_F(PaymentsTest, PendingOrderDoesNotBlockItsBatch) {
   restart(/*pending_after_ms=*/30);
   const OrderCall refused = new_call();
   const OrderCall waiting = new_call();
@@ -184,23 +184,23 @@ TEST_F(PaymentsTest, OneSilentOrderDoesNotHoldUpTheOthersOfItsBatch) {
   EXPECT_EQ(answers[1].answer, Answer::kPending);
 }
 
-TEST_F(PaymentsTest, AbortDuringASilentAuthoriseIsAcknowledgedOnlyByTheProvider) {
+TEST_F(PaymentsTest, AbortDuringAuthorisationWaitsForProvider) {
   restart(/*pending_after_ms=*/30);
   const OrderCall order = new_call();
   line_->fall_silent();
   EXPECT_EQ(ask_one(Ask::kPrepare, 1, order).answer, Answer::kPending);
   EXPECT_EQ(ask_one(Ask::kAbort, 2, order).answer, Answer::kPending);
   line_->speak();
-  // Authorise and cancel now race; whoever is first, nothing may stay authorised.
+  // Authorise and cancel now race. In either order, no authorisation may stay open.
   while (ask_one(Ask::kAbort, 2, order).answer == Answer::kPending) {
   }
   EXPECT_EQ(ask_one(Ask::kAbort, 2, order).answer, Answer::kAborted);
-  payments_.reset();  // waits for the authorise, if it is still under way
+  payments_.reset();  // Waits for the authorisation if it is still in flight.
   const std::string end = at_provider(order);
   EXPECT_TRUE(end == "authorise closed" || end == "authorise approved; void approved") << end;
 }
 
-TEST_F(PaymentsTest, AnOlderLeaderHasNoEffect) {
+TEST_F(PaymentsTest, StaleFencingTokenHasNoEffect) {
   const OrderCall order = new_call();
   ask_one(Ask::kPrepare, 5, order);
   const OrderCall unknown = new_call();
@@ -210,13 +210,13 @@ TEST_F(PaymentsTest, AnOlderLeaderHasNoEffect) {
   EXPECT_EQ(ask_one(Ask::kCommit, 6, order).answer, Answer::kCommitted);
 }
 
-TEST_F(PaymentsTest, ALeaderThatIsReplacedWhileTheProviderThinksHearsSo) {
+TEST_F(PaymentsTest, LeaderReplacedDuringProviderCallGetsStaleFence) {
   restart(/*pending_after_ms=*/10'000);
   const OrderCall order = new_call();
   line_->fall_silent();
   OrderAnswer old_answer;
   std::thread old_leader([&] { old_answer = ask_one(Ask::kPrepare, 1, order); });
-  // The intent proves that the old leader's call is with the provider.
+  // Once the intent exists, the old leader's first transaction has committed.
   while (ledger(order).empty()) {
   }
   ask_one(Ask::kPrepare, 2, OrderCall{order.order_id, "another", kPaymentsPrice, {}});
@@ -227,7 +227,7 @@ TEST_F(PaymentsTest, ALeaderThatIsReplacedWhileTheProviderThinksHearsSo) {
   EXPECT_EQ(at_provider(order), "authorise approved");
 }
 
-TEST_F(PaymentsTest, TheOrdersClockLivesInItsRow) {
+TEST_F(PaymentsTest, VectorClockPersistsAcrossCalls) {
   OrderCall order = new_call();
   causality::Recorder leader("executor-1.1");
   order.clock = leader.send("send Prepare");
@@ -243,7 +243,7 @@ TEST_F(PaymentsTest, TheOrdersClockLivesInItsRow) {
   EXPECT_THAT(ask_one(Ask::kCommit, 1, order).events, IsEmpty());
 }
 
-TEST_F(PaymentsTest, MalformedCallsAreRefusedWhole) {
+TEST_F(PaymentsTest, RejectsMalformedCallEntirely) {
   const OrderCall order = new_call();
   const auto refused = [&](Ask what, uint64_t fence, const std::vector<OrderCall>& orders) {
     return payments_->call(what, fence, orders, deadline()).status().code() ==
@@ -257,7 +257,7 @@ TEST_F(PaymentsTest, MalformedCallsAreRefusedWhole) {
   EXPECT_TRUE(refused(Ask::kAbort, 1, {order, order}));
 }
 
-TEST_F(PaymentsTest, TheDatabaseAllowsTheMovesOfTheTableAndNoOthers) {
+TEST_F(PaymentsTest, DatabaseAllowsOnlyLegalTransitions) {
   const std::set<std::pair<std::string, std::string>> allowed = {
       {"preparing", "prepared"},   {"preparing", "refused"},
       {"preparing", "committing"}, {"preparing", "aborting"},
@@ -276,14 +276,14 @@ TEST_F(PaymentsTest, TheDatabaseAllowsTheMovesOfTheTableAndNoOthers) {
   }
 }
 
-TEST_F(PaymentsTest, ABatchIsTwoTransactionsOfOurs) {
+TEST_F(PaymentsTest, BatchWritesAllOutcomesInOneTransaction) {
   std::vector<OrderCall> batch;
   for (size_t i = 0; i < kBatchOrdersMax; ++i) batch.push_back(new_call());
   for (const Ask what : {Ask::kPrepare, Ask::kCommit}) {
     for (const auto& answer : ask(what, 1, batch)) {
       EXPECT_EQ(answer.answer, what == Ask::kPrepare ? Answer::kPrepared : Answer::kCommitted);
     }
-    // The rows were last written by the second, the ledger's outcomes with them.
+    // The second transaction wrote all order rows and all ledger outcomes.
     const auto written = sql({"SELECT count(*) AS rows, count(DISTINCT p.xmin::text) AS n, "
                               "  count(DISTINCT l.xmin::text) AS ledger "
                               "FROM payment.participant p JOIN payment.ledger l USING (order_id) "

@@ -11,7 +11,10 @@
 
 namespace bookstore::payment {
 
-// Borrowed from buffers that their owner zeroes; never copied into anything that lives longer.
+// The interface to a payment provider, used by Vault and Payments. SandboxProvider implements it.
+
+// Card details. The views point into buffers that their owner zeroes after use; do not copy them
+// into longer-lived storage.
 struct Card {
   std::string_view number;
   uint32_t expiry_month = 0;
@@ -20,52 +23,57 @@ struct Card {
 };
 
 struct TokeniseAnswer {
-  std::string provider_token;  // empty when refused
-  std::string refusal;         // card_declined, incorrect_cvc, …; empty when accepted
+  std::string provider_token;  // Empty if the card was declined.
+  std::string refusal;  // Empty if accepted; else e.g. incorrect_cvc.
   std::string brand;
 };
 
-// What the provider says of one key. kUnknown: it has never seen it. kClosed: it was canceled
-// before anything happened under it.
+// The provider's outcome for one idempotency key. kUnknown means that the provider has no record of
+// the key, and kClosed that the key was canceled.
 struct ProviderAnswer {
   Outcome outcome = Outcome::kUnknown;
+  // Decline code; empty for an approval.
   std::string reason;
-  base::Money amount = {};  // of what was approved
+  base::Money amount = {};  // The approved amount.
 };
 
-// One line of our ledger: what the provider said of a key.
+// The outcome of one provider step, to be written to payment.ledger under its idempotency key.
 struct Fact {
   std::string key;
   Outcome outcome = Outcome::kUnknown;
   std::string reason;
 };
 
-// A payment company. It cannot be fenced and may be silent: an error status means that nobody
-// knows what happened, so the caller asks again by the same key, which the provider answers with
-// the outcome it once had. Any thread.
+// A payment provider. It does not support fencing tokens and may time out. An error status means
+// that the outcome is unknown: the caller retries with the same idempotency `key`, and the provider
+// returns the original outcome if there is one. A decline is a response, not an error. All methods
+// block. Implementations must be thread-safe.
 class Provider {
  public:
   virtual ~Provider() = default;
 
-  // Judges card and code without money.
+  // Validates the card and its security code and returns a token for it. Charges nothing.
   virtual absl::StatusOr<TokeniseAnswer> tokenise(const Card& card, std::string_view cvc,
                                                   base::Deadline deadline) = 0;
+  // Reserves `amount` on the card of `provider_token`.
   virtual absl::StatusOr<ProviderAnswer> authorise(const std::string& provider_token,
                                                    const base::Money& amount,
                                                    const std::string& key,
                                                    base::Deadline deadline) = 0;
-  // `authorisation` is the key of an authorise. It is captured or voided, once.
+  // Captures `amount`. `authorisation` is the key that was passed to authorise(). An authorisation
+  // is either captured or voided, at most once.
   virtual absl::StatusOr<ProviderAnswer> capture(const std::string& authorisation,
                                                  const base::Money& amount, const std::string& key,
                                                  base::Deadline deadline) = 0;
+  // Releases an authorisation that has not been captured.
   virtual absl::StatusOr<ProviderAnswer> void_authorisation(const std::string& authorisation,
                                                             const std::string& key,
                                                             base::Deadline deadline) = 0;
-  // What became of a key, without any effect.
+  // Returns the outcome recorded for `key`. Has no side effects.
   virtual absl::StatusOr<ProviderAnswer> lookup(const std::string& key,
                                                 base::Deadline deadline) = 0;
-  // Closes the key: every later call with it is refused. The outcome it had by then, kClosed
-  // when it had none.
+  // Closes the key of an authorisation, so that a later authorise() or capture() of it fails.
+  // Returns the key's earlier outcome, or kClosed if it had none.
   virtual absl::StatusOr<ProviderAnswer> cancel(const std::string& key,
                                                 base::Deadline deadline) = 0;
 };

@@ -7,16 +7,16 @@
 
 namespace bookstore::payment {
 
-// Guarded by the mutex of ProviderCalls.
+// Guarded by ProviderCalls::mutex_.
 class ProviderCalls::Ticket {
  public:
   bool ended = false;
-  bool given_up = false;  // a waiter left before the end
+  bool given_up = false;  // True if a waiter timed out before the call ended.
   std::vector<Fact> facts;
   std::vector<Waiter*> waiters;
 };
 
-// On the stack of who waits: called once, when the last of its tickets has ended.
+// Lives on the stack of a thread in wait(). Notified once, when the last of its tickets has ended.
 struct ProviderCalls::Waiter {
   size_t missing = 0;
   std::condition_variable all_ended;
@@ -28,7 +28,7 @@ ProviderCalls::ProviderCalls(const base::Clock& clock, size_t threads, size_t qu
       call_ms_(call_ms),
       late_(std::move(late)),
       first_("provider", threads, queue_capacity),
-      again_("provider-again", threads_for_repeats(threads), queue_capacity) {}
+      again_("provider-retry", threads_for_repeats(threads), queue_capacity) {}
 
 ProviderCalls::~ProviderCalls() {
   stopping_ = true;

@@ -19,33 +19,42 @@
 
 namespace bookstore::payment {
 
-// Provider calls on small pools of their own, so that a silent provider never holds a transaction
-// and a serving thread only as long as its caller waits. What was asked before and got no answer
-// has half as many threads beside: orders that the provider is silent about never hold up the
-// others. One call an order and step at a time: whoever asks again while one is under way waits for
-// the same one. A call that nobody waits for any more still ends (`call_ms` after it began),
-// and its facts go to `late`. Any thread.
+// ProviderCalls runs the provider calls of Payments on dedicated thread pools. An unresponsive
+// provider therefore never holds a transaction open, and holds an RPC thread only until the wait's
+// deadline. Retries run in a second pool of half the size, so that they cannot starve first
+// attempts (docs/protocol.md M4).
+//
+// At most one call per key is in flight; a second start() with that key joins it. A call continues
+// after its waiters have timed out, and its results then go to the `on_late` callback. Thread-safe.
 class ProviderCalls {
  public:
-  // Facts in the order in which they happened; an error status means that nobody knows.
+  // Performs the provider calls and returns their results in chronological order. An error status
+  // means that the outcome is unknown.
   using Job = std::function<absl::StatusOr<std::vector<Fact>>(base::Deadline)>;
+  // Receives results that arrived after a waiter had timed out. Runs on a pool thread.
   using Late = std::function<void(const std::vector<Fact>&)>;
 
+  // Numbers of calls that were queued, failed with an unknown outcome, finished after a waiter's
+  // timeout, or were rejected by a full queue.
   struct Counters {
     uint64_t started = 0, unknown = 0, late = 0, not_admitted = 0;
   };
+  // `threads` is the size of the first-attempt pool, and `queue_capacity` applies to each pool.
+  // Each job gets a deadline of `call_timeout_ms` from when it starts to run. `clock` must outlive
+  // this object.
   ProviderCalls(const base::Clock& clock, size_t threads, size_t queue_capacity,
                 base::DurationMs call_ms, Late late);
-  // Waits for the calls under way; those still queued end at once, their outcome unknown.
+  // Waits for running calls. Queued calls end immediately with an unknown outcome.
   ~ProviderCalls();
 
-  // A call that was started, or joined. `again`: this was asked before. Empty when the pool's queue
-  // is full: the answer is then not known, as with a silent provider.
+  // Handle of a started or joined call.
   class Ticket;
+  // Queues `job` under `key`, or joins the call that is in flight under it. `is_retry` selects the
+  // pool. Returns null if the pool's queue is full; wait() treats that as an unknown outcome.
   std::shared_ptr<Ticket> start(const std::string& key, bool again, Job job);
 
-  // Waits until every ticket has ended or `deadline` has passed. Gives the facts of each, empty
-  // where there are none yet (those go to `late` when they come) or where nobody knows.
+  // Blocks until all calls have finished or `deadline` has passed. Returns the results for each
+  // ticket; they are empty if the call failed or is still in flight.
   std::vector<std::vector<Fact>> wait(std::span<const std::shared_ptr<Ticket>> tickets,
                                       base::Deadline deadline);
   Counters counters() const;
@@ -58,11 +67,11 @@ class ProviderCalls {
   const base::Clock& clock_;
   const base::DurationMs call_ms_;
   const Late late_;
-  mutable std::mutex mutex_;  // guards what follows, and what is in the tickets
+  mutable std::mutex mutex_;  // Guards in_flight_, counters_ and the contents of the tickets.
   std::map<std::string, std::shared_ptr<Ticket>> under_way_;
   Counters counters_;
   std::atomic<bool> stopping_{false};
-  // Last: their threads use the rest.
+  // Declared last, because their threads use the other members.
   base::WorkerPool first_;
   base::WorkerPool again_;
 };

@@ -7,7 +7,8 @@
 namespace bookstore::payment {
 namespace {
 
-// Only approved and declined say what became of a question; the rest must not be written down.
+// Converts the response to an authorisation or capture into a step result. Only approvals and
+// declines are final; any other outcome becomes an error, so that it is not written to the ledger.
 absl::StatusOr<std::vector<Fact>> verdict(const std::string& key, const base::Money& asked,
                                           const ProviderAnswer& answer) {
   if (answer.outcome == Outcome::kDeclined) {
@@ -21,10 +22,10 @@ absl::StatusOr<std::vector<Fact>> verdict(const std::string& key, const base::Mo
   if (answer.outcome == Outcome::kApproved) {
     return std::vector<Fact>{{key, Outcome::kApproved, answer.reason}};
   }
-  return absl::UnavailableError("the provider closed the key or does not know it");
+  return absl::UnavailableError("the provider reports the idempotency key as closed or unknown");
 }
 
-// The outcome under a key that may have been used: kUnknown when it was not.
+// Looks up `key` on a retry. Returns kUnknown on a first attempt or if the key was never used.
 absl::StatusOr<ProviderAnswer> look_first(Provider& provider, const std::string& key,
                                           bool asked_before, base::Deadline deadline) {
   if (!asked_before) return ProviderAnswer{};
@@ -72,7 +73,7 @@ absl::StatusOr<std::vector<Fact>> ask_cancel_and_void(Provider& provider, const 
   BOOKSTORE_ASSIGN_OR_RETURN(const ProviderAnswer authorised,
                              provider.cancel(keys.authorise, deadline));
   if (authorised.outcome == Outcome::kUnknown) {
-    return absl::UnavailableError("the provider did not say what it closed");
+    return absl::UnavailableError("the provider returned no outcome for the canceled key");
   }
   std::vector<Fact> facts = {{keys.authorise, authorised.outcome, authorised.reason},
                              {keys.cancel, Outcome::kClosed, ""}};
@@ -81,7 +82,7 @@ absl::StatusOr<std::vector<Fact>> ask_cancel_and_void(Provider& provider, const 
     return facts;
   }
   const auto voided = provider.void_authorisation(keys.authorise, keys.void_, deadline);
-  if (!voided.ok()) return facts;  // what is known so far; the next Abort asks for the void again
+  if (!voided.ok()) return facts;  // The next Abort retries the void.
   if (voided->outcome == Outcome::kApproved || voided->outcome == Outcome::kDeclined) {
     facts.push_back({keys.void_, voided->outcome, voided->reason});
   }
@@ -101,7 +102,7 @@ absl::StatusOr<std::vector<Fact>> ask_provider(Provider& provider, const StepKey
     case Work::kNone:
       break;
   }
-  BOOKSTORE_CHECK(false, "no work, no conversation");
+  BOOKSTORE_CHECK(false, "provider task has no action");
 }
 
 }  // namespace bookstore::payment

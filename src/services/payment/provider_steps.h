@@ -10,17 +10,20 @@
 
 namespace bookstore::payment {
 
+// The sequence of provider calls for each ProviderAction. Every run_*() function may be repeated at
+// any time with the same keys (docs/protocol.md M2). It returns the results to write to the ledger;
+// an error status means that the outcome is unknown. All I/O goes through `provider`.
+
+// Step names, as stored in payment.ledger.
 inline constexpr std::string_view kAuthoriseStep = "authorise";
 inline constexpr std::string_view kCaptureStep = "capture";
 inline constexpr std::string_view kCancelStep = "cancel";
 inline constexpr std::string_view kVoidStep = "void";
 
-// The provider's key of a step: "ord_…:authorise".
+// Returns the idempotency key of a step, e.g. "ord_…:authorise".
 std::string step_key(const std::string& order_id, std::string_view step);
 
-// The conversations with the provider, one for each kind of work. Each may be repeated at any time
-// with the same keys; when it was asked before, it looks the key up first. An error status means
-// that nobody knows.
+// The idempotency keys of one order.
 struct StepKeys {
   std::string authorise;
   std::string capture;
@@ -29,18 +32,22 @@ struct StepKeys {
 };
 StepKeys step_keys(const std::string& order_id);
 
+// Authorises `amount`. If `is_retry` is set, looks up the key first and authorises only if the
+// provider has no record of it. An approval of a different amount yields kAmountMismatch.
 absl::StatusOr<std::vector<Fact>> ask_authorise(Provider& provider, const StepKeys& keys,
                                                 const std::string& provider_token,
                                                 const base::Money& amount, bool asked_before,
                                                 base::Deadline deadline);
+// Captures `amount`. Retries and amount mismatches are handled as in run_authorise().
 absl::StatusOr<std::vector<Fact>> ask_capture(Provider& provider, const StepKeys& keys,
                                               const base::Money& amount, bool asked_before,
                                               base::Deadline deadline);
-// Closes the key of the authorisation, then voids what had been approved under it.
+// Closes the authorisation's key, then voids the authorisation if it was approved (docs/protocol.md
+// M3). If the void fails, returns the results so far, without one for the void.
 absl::StatusOr<std::vector<Fact>> ask_cancel_and_void(Provider& provider, const StepKeys& keys,
                                                       base::Deadline deadline);
 
-// The one that a task needs.
+// Runs the function above that matches `task.action`, which must not be kNone.
 absl::StatusOr<std::vector<Fact>> ask_provider(Provider& provider, const StepKeys& keys,
                                                const Task& task, base::Deadline deadline);
 

@@ -26,7 +26,8 @@ constexpr Statement kReadLedger{
 constexpr Statement kReadVault{
     "SELECT token, order_id, provider_token FROM payment.vault "
     "WHERE token = ANY ($1::text[]) AND refusal IS NULL"};
-// These two end in an error unless they write as many rows as their last parameter says.
+// kInsertOrders and kUpdateOrders fail unless the number of rows written equals their last
+// parameter.
 constexpr Statement kInsertOrders{
     "WITH written AS (INSERT INTO payment.participant "
     "(order_id, state, reason, fence, token, currency, amount_minor, clock) "
@@ -53,7 +54,7 @@ constexpr Statement kIntend{
     "SELECT * FROM unnest($1::text[], $2::text[], $3::text[], $4::text[], $5::bigint[])"
     "  AS intent (key, order_id, step, currency, amount_minor) "
     "ORDER BY key COLLATE \"C\" ON CONFLICT (key) DO NOTHING"};
-// Sorted, so that two writers of the same facts do not wait in a circle.
+// Locks the entries in key order, so that two writers of the same results cannot deadlock.
 constexpr Statement kWriteFacts{
     "WITH locked AS ("
     "  SELECT ledger.key, fact.outcome, fact.reason FROM payment.ledger"
@@ -78,7 +79,7 @@ std::vector<Param> fact_params(std::span<const Fact> facts) {
   return {keys, outcomes, reasons};
 }
 
-// Rows as the arrays of a statement.
+// Order rows as column arrays, for unnest().
 struct RowColumns {
   std::vector<std::string> order_ids;
   std::vector<std::string_view> from, states;
@@ -118,7 +119,7 @@ absl::StatusOr<OrderRow> read_order(const Row& row) {
   const auto state = state_named(row.raw("state"));
   const auto clock = causality::VectorClock::decode(row.bytes("clock"));
   if (!state || !clock) {
-    return absl::DataLossError(absl::StrCat("the row of ", row.text("order_id"), " is damaged"));
+    return absl::DataLossError(absl::StrCat("payment.participant has an invalid state or clock for order ", row.text("order_id")));
   }
   order.state = *state;
   order.reason = row.text("reason");
@@ -130,7 +131,7 @@ absl::StatusOr<OrderRow> read_order(const Row& row) {
 
 void read_fact(const Row& row, OrderRow& order) {
   const auto outcome = outcome_named(row.raw("outcome"));
-  BOOKSTORE_CHECK(outcome.has_value(), "payment.ledger allows more outcomes than we know");
+  BOOKSTORE_CHECK(outcome.has_value(), "unrecognised outcome in payment.ledger");
   take_fact(row.raw("step"), *outcome, row.text("reason"), order);
 }
 

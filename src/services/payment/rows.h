@@ -12,22 +12,25 @@
 
 namespace bookstore::payment {
 
-// The SQL of payment.participant, payment.ledger and payment.fence: rows in, rows out; what they
-// mean is decided in calls.h.
+// SQL access to payment.participant, payment.ledger and payment.fence, used by Payments. These
+// functions only load and store rows; the decisions are made in calls.h.
 
-// Locks in the order that every call takes: fence, then orders by id. `facts` are written first.
+// Raises the highest fencing token to `fence`, locks it and then the orders by id (the lock order
+// of every call). Writes `step_results` to the ledger, then reads the orders' ledger entries and
+// the vault rows of `tokens`. Returns DATA_LOSS if an order's row is corrupt.
 absl::StatusOr<LockedRows> lock_rows(postgres::Transaction& transaction, int64_t fence,
                                      const std::vector<std::string>& order_ids,
                                      const std::vector<std::string>& tokens,
                                      std::span<const Fact> facts);
 
-// Each kind of write is one statement for all orders of the call. State, fence and clock of a row
-// are written together, and nothing when a higher fence is there. ABORTED, so that the transaction
-// starts again, when a row was made or moved meanwhile.
+// Writes `writes` and commits, with one statement each for inserts, updates and intents. Returns
+// ABORTED, which makes in_transaction() retry, if a row was inserted or changed concurrently or a
+// higher fencing token exists.
 absl::Status write_and_commit(postgres::Transaction& transaction, int64_t fence,
                               const Writes& writes);
 
-// Writes facts that came after their call had been answered.
+// Writes provider results that arrived after their call had returned. Ledger entries that already
+// have an outcome are left unchanged.
 absl::Status write_facts(postgres::Pool& pool, std::span<const Fact> facts,
                          base::Deadline deadline);
 

@@ -12,27 +12,30 @@
 namespace bookstore::payment {
 namespace {
 
-// What a refusal at a step is called.
+// Returns the decline code of an injected decline at `step`.
 std::string_view refusal_at(std::string_view step) {
   if (step == "authorise") return "do_not_honor";
   return step == "capture" ? "expired_authorisation" : "void_not_possible";
 }
 
-constexpr base::DurationMs kEffectMs = 1'000;  // of a request that was long under way
+// Database timeout of a faulted request. It is independent of the caller's deadline, because a
+// delayed request must still take effect.
+constexpr base::DurationMs kEffectMs = 1'000;
 
 void pass(base::DurationMs delay_ms, base::Deadline deadline, const base::Clock& clock) {
   std::this_thread::sleep_for(
       std::chrono::milliseconds(std::min(delay_ms, deadline.remaining_ms(clock))));
 }
 
-// Faults are kept by authorisation; a caller's keys differ in what follows the last colon.
+// Returns the authorisation key of the same order as `key`; faults are stored under it. The keys of
+// one order differ only after the last colon.
 std::string authorisation_of(const std::string& key) {
   const size_t colon = key.rfind(':');
   return colon == std::string::npos ? key : key.substr(0, colon) + ":authorise";
 }
 
 absl::Status no_answer() {
-  return absl::DeadlineExceededError("sandbox: no answer");
+  return absl::DeadlineExceededError("sandbox: request timed out");
 }
 
 }  // namespace
@@ -44,7 +47,7 @@ absl::StatusOr<ProviderAnswer> SandboxProvider::perform(SandboxCall call, base::
                              faults_.meet(call.authorisation, call.step, deadline));
   call.whatever_fault = true;
   if (fault) return misbehave(*fault, std::move(call), deadline);
-  // Another call met it meanwhile.
+  // A concurrent call has consumed the fault.
   BOOKSTORE_ASSIGN_OR_RETURN(const SandboxDone again, ledger_.run(call, deadline));
   return again.answer;
 }
@@ -74,7 +77,7 @@ absl::StatusOr<ProviderAnswer> SandboxProvider::misbehave(const MetFault& fault,
 absl::StatusOr<TokeniseAnswer> SandboxProvider::tokenise(const Card& card, std::string_view cvc,
                                                          base::Deadline deadline) {
   const base::Clock& clock = pool_.clock();
-  if (deadline.passed(clock)) return absl::DeadlineExceededError("sandbox: too late");
+  if (deadline.passed(clock)) return absl::DeadlineExceededError("sandbox: deadline expired before tokenise");
   return judge_card(card, cvc, clock.wall_ms(), base::make_ulid(clock, random_));
 }
 

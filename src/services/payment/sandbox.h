@@ -10,13 +10,15 @@
 
 namespace bookstore::payment {
 
-// The provider for demonstrations and tests: deterministic verdicts (sandbox_rules.h), books of
-// its own (sandbox_ledger.h) on connections of its own, so that what it did survives the death of
-// the process that asked. Misbehaves as the rows of
-// sandbox.fault say (README.md); a fault that takes time blocks the calling thread. Any thread.
+// SandboxProvider is a simulated payment provider for demos and tests. It approves or declines
+// cards deterministically (sandbox_rules.h). It keeps its own ledger (sandbox_ledger.h) on separate
+// connections, so that its operations survive a crash of the caller as a real provider's would.
+//
+// Injects the faults listed in the table sandbox.fault (see README.md). A fault with a delay blocks
+// the calling thread. Thread-safe.
 class SandboxProvider final : public Provider {
  public:
-  // `pool` must not be the one of payment's own rows; both outlive the provider.
+  // `pool` must not be the pool that Payments uses. `pool` and `random` must outlive the provider.
   SandboxProvider(postgres::Pool& pool, base::Random& random)
       : pool_(pool), random_(random), faults_(pool), ledger_(pool) {}
 

@@ -19,7 +19,8 @@ constexpr Statement kArm{
     "SELECT $1, step, kind, calls, delay_ms "
     "FROM unnest($2::text[], $3::text[], $4::bigint[], $5::bigint[])"
     "  AS fault (step, kind, calls, delay_ms) ON CONFLICT DO NOTHING"};
-// A silence counts time, every other fault counts calls. One row a step, or one for any step.
+// A `silent` fault lasts for delay_ms from its first call; every other kind lasts for a number of
+// calls. A row for the exact step takes precedence over a row for `any`.
 constexpr Statement kMeet{
     "UPDATE sandbox.fault SET"
     "  calls = CASE WHEN kind = 'silent' THEN calls ELSE calls - 1 END,"
@@ -36,7 +37,7 @@ Mischief mischief_named(std::string_view name) {
   for (size_t i = 0; i < kKinds.size(); ++i) {
     if (kKinds[i] == name) return static_cast<Mischief>(i);
   }
-  BOOKSTORE_CHECK(false, "sandbox.fault allows more kinds than we know");
+  BOOKSTORE_CHECK(false, "unrecognised kind in sandbox.fault");
 }
 
 }  // namespace

@@ -13,32 +13,38 @@
 
 namespace bookstore::payment {
 
-// What the sandbox does wrong with one call.
+// Fault injection for SandboxProvider, driven by the table sandbox.fault.
+
+// The kinds of fault. Their order must match kKinds in sandbox_faults.cc.
 enum class Mischief {
-  kLostBefore,   // the request is lost: no effect, no answer
-  kLostAfter,    // the answer is lost
-  kLate,         // the effect at once, the answer late
-  kSlow,         // effect and answer late
-  kTwice,        // the request arrives twice
-  kSilent,       // no effect and no answer to anything, for a while
-  kRefused,      // refused for good
-  kOtherAmount,  // approved, but for another amount
+  kLostBefore,  // The request is lost: no effect and no response.
+  kLostAfter,  // The request takes effect, but the response is lost.
+  kLate,  // The effect is immediate and the response is delayed.
+  kSlow,  // Both effect and response are delayed.
+  kTwice,  // The request is delivered twice.
+  kSilent,  // All requests are lost for a period.
+  kRefused,  // The request is declined permanently.
+  kOtherAmount,  // The request is approved for a different amount.
 };
 
+// A fault that applies to the current call.
 struct MetFault {
   Mischief mischief;
-  base::DurationMs delay_ms;  // of kSilent: what is left of it
+  base::DurationMs delay_ms;  // For kUnresponsive, the remaining duration.
 };
 
-// The rows of sandbox.fault. Any thread.
+// Inserts and consumes rows of sandbox.fault. Blocks on the database. Thread-safe.
 class SandboxFaults {
  public:
+  // `pool` must outlive this object.
   explicit SandboxFaults(postgres::Pool& pool) : pool_(pool) {}
 
-  // What a test card brings along, once an authorisation.
+  // Arms a test card's faults for the authorisation with this key. Existing rows are left
+  // unchanged, so a retry does not rearm a fault.
   absl::Status arm(const std::string& authorisation, std::span<const Fault> faults,
                    base::Deadline deadline);
-  // The fault that this call meets, used up by it.
+  // Returns the fault armed for `step` of `authorisation` and consumes one of its calls, or returns
+  // nullopt if none is armed.
   absl::StatusOr<std::optional<MetFault>> meet(const std::string& authorisation,
                                                std::string_view step, base::Deadline deadline);
 

@@ -15,25 +15,27 @@ using postgres::Param;
 using postgres::Row;
 using postgres::Statement;
 
-// Whether a fault is armed for `call`.
+// SQL condition that is true if a fault is armed for the row `call`.
 #define SANDBOX_FAULT                                            \
   "EXISTS (SELECT FROM sandbox.fault f "                         \
   " WHERE f.authorisation = call.authorisation AND f.calls > 0 " \
   " AND f.step IN (call.step, 'any') AND (f.silent_until IS NULL OR f.silent_until > now())) "
+// SQL FROM clause that expands the parameters of params_of() into rows named `call`.
 #define SANDBOX_CALLS                                                                      \
   "FROM unnest($1::text[], $2::text[], $3::text[], $4::text[], $5::bigint[], $6::text[], " \
-  "$7::int[]) AS call(step, key, authorisation, currency, amount_minor, verdict, whatever) "
+  "$7::int[]) AS call(step, key, authorisation, currency, amount_minor, verdict, forced) "
 
 constexpr Statement kAuthorise{
     "INSERT INTO sandbox.operation "
     "(key, kind, authorisation, currency, amount_minor, outcome, reason) "
     "SELECT key, 'authorise', key, currency, amount_minor, "
     " CASE WHEN verdict = '' THEN 'approved' ELSE 'declined' END, verdict " SANDBOX_CALLS
-    "WHERE whatever = 1 OR NOT " SANDBOX_FAULT "ON CONFLICT (key) DO NOTHING"};
+    "WHERE forced = 1 OR NOT " SANDBOX_FAULT "ON CONFLICT (key) DO NOTHING"};
 constexpr Statement kLock{
     "SELECT 1 FROM sandbox.operation WHERE key = ANY($1::text[]) ORDER BY key FOR UPDATE"};
-// A capture is for exactly what was approved, a void names no amount; either ends it for good.
-// The kinds are written as in the index operation_ends_once, or it would not be used.
+// Records captures and voids. A capture must match the authorised amount; a void has no amount.
+// Either one ends the authorisation. The list of kinds must be spelled as in the partial index
+// operation_ends_once, or the planner does not use that index.
 constexpr Statement kEnd{
     "INSERT INTO sandbox.operation "
     "(key, kind, authorisation, currency, amount_minor, outcome, reason) "
@@ -52,18 +54,18 @@ constexpr Statement kEnd{
     "   THEN 'already_ended' "
     "  WHEN call.step = 'capture' AND (approved.currency, approved.amount_minor) "
     "       <> (call.currency, call.amount_minor) THEN 'amount_differs' "
-    "  ELSE '' END AS refusal) judged "
-    "WHERE whatever = 1 OR NOT " SANDBOX_FAULT "ON CONFLICT (key) DO NOTHING"};
+    "  ELSE '' END AS refusal) validated "
+    "WHERE forced = 1 OR NOT " SANDBOX_FAULT "ON CONFLICT (key) DO NOTHING"};
 constexpr Statement kClose{
     "INSERT INTO sandbox.operation "
     "(key, kind, authorisation, currency, amount_minor, outcome, closed) "
     "SELECT key, 'authorise', key, '', 0, 'closed', true " SANDBOX_CALLS
-    "WHERE whatever = 1 OR NOT " SANDBOX_FAULT "ON CONFLICT (key) DO UPDATE SET closed = true"};
-// Those of the calls that meet a fault, by their place.
+    "WHERE forced = 1 OR NOT " SANDBOX_FAULT "ON CONFLICT (key) DO UPDATE SET closed = true"};
+// Returns the 1-based positions of the calls that have a fault armed.
 constexpr Statement kArmed{
     "SELECT number FROM unnest($1::text[], $2::text[]) "
     "WITH ORDINALITY AS call(step, authorisation, number) WHERE " SANDBOX_FAULT};
-// What became of a key.
+// Returns the recorded outcome of each key.
 constexpr Statement kRead{
     "SELECT key, outcome, reason, currency, amount_minor, closed FROM sandbox.operation "
     "WHERE key = ANY($1::text[])"};
@@ -79,17 +81,18 @@ std::vector<Param> params_of(SandboxLedger::Calls calls) {
           column(calls, [](const SandboxCall& call) { return call.whatever_fault ? 1 : 0; })};
 }
 
-// A call with a closed key is refused; a question about it is answered with what happened before.
+// Converts a ledger row to a response. An authorisation under a closed key gets kClosed; lookup and
+// cancel get the outcome from before the key was closed.
 ProviderAnswer answer_of(const Row& row, std::string_view step) {
   const auto outcome = outcome_named(row.raw("outcome"));
-  BOOKSTORE_CHECK(outcome.has_value(), "sandbox.operation allows more outcomes than we know");
+  BOOKSTORE_CHECK(outcome.has_value(), "unrecognised outcome in sandbox.operation");
   const bool refused = step == "authorise" && row.boolean("closed");
   return {refused ? Outcome::kClosed : *outcome,
           row.text("reason"),
           {row.text("currency"), row.int64("amount_minor")}};
 }
 
-// The effect of a step; a lookup has none.
+// Returns the crash injection point of `step`, or nullopt for a lookup, which writes nothing.
 std::optional<base::DurableWrite> write_of(std::string_view step) {
   if (step == "authorise") return base::DurableWrite::kAuthorise;
   if (step == "capture") return base::DurableWrite::kCapture;
@@ -100,7 +103,7 @@ std::optional<base::DurableWrite> write_of(std::string_view step) {
 
 }  // namespace
 
-// A list of orders brings its calls at once: there is nobody else to gather.
+// The combiners do not wait for more calls, because the calls of one batch arrive together.
 SandboxLedger::SandboxLedger(postgres::Pool& pool)
     : pool_(pool),
       authorisations_(pool.clock(),
@@ -137,7 +140,7 @@ absl::StatusOr<std::vector<SandboxDone>> SandboxLedger::end(Calls calls, base::D
   return commit(batch, calls, deadline);
 }
 
-// Adds the questions that follow every effect, and sends it all as one transaction.
+// Appends the queries for armed faults and outcomes to `batch`, and runs it as one transaction.
 absl::StatusOr<std::vector<SandboxDone>> SandboxLedger::commit(Batch& batch, Calls calls,
                                                                base::Deadline deadline) {
   const size_t armed_at = batch.add(kArmed, {postgres::column(calls, &SandboxCall::step),
@@ -146,7 +149,7 @@ absl::StatusOr<std::vector<SandboxDone>> SandboxLedger::commit(Batch& batch, Cal
   [[maybe_unused]] const auto write = write_of(calls.front()->step);
   if (write) BOOKSTORE_CRASH_BEFORE_ONE(*write);
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(deadline));
-  // While a fault is armed the effect was left undone.
+  // Skips the crash point if every call has a fault armed, since the write may have been skipped.
   if (write && results[armed_at].rows() < calls.size()) BOOKSTORE_CRASH_AFTER_ONE(*write);
 
   std::set<int64_t> armed;

@@ -16,33 +16,40 @@
 
 namespace bookstore::payment {
 
-// What the sandbox's own books are asked to do under a key. Left undone while a fault of its step
-// is armed, unless `whatever_fault` says that the fault has been met.
+// The durable ledger behind SandboxProvider.
+
+// One ledger operation. It is skipped while a fault is armed for its step, unless `ignore_faults`
+// is set.
 struct SandboxCall {
-  std::string_view step;  // authorise, capture, void, cancel or lookup
+  std::string_view step;  // One of authorise, capture, void, cancel and lookup.
+  // Idempotency key.
   std::string key;
-  std::string authorisation;  // the key of the authorise that it belongs to
+  std::string authorisation;  // Key of the authorisation that the call belongs to.
   base::Money amount = {};
-  // A refusal, or empty for an approval of whatever amount. An end without one is judged by the
-  // rules.
+  // Forces the outcome: a decline code, or an empty string to approve any amount. Required for an
+  // authorisation. If it is unset, a capture or void is validated against its authorisation.
   std::optional<std::string> verdict = {};
   bool whatever_fault = false;
 };
 
-// The answer, and whether a fault is armed so that nothing was done.
+// The result of a SandboxCall.
 struct SandboxDone {
   ProviderAnswer answer;
+  // True if a fault is armed for the call's step.
   bool armed = false;
 };
 
-// The sandbox's books: schema `sandbox`. Each call is durable when it is answered; calls that come
-// together are one transaction. Any thread; blocks in the database.
+// Stores the sandbox's operations in the schema `sandbox`. Concurrent authorisations share a
+// transaction, as do concurrent captures and voids. Thread-safe.
 class SandboxLedger {
  public:
   using Calls = std::span<const SandboxCall* const>;
 
+  // `pool` must outlive the ledger.
   explicit SandboxLedger(postgres::Pool& pool);
 
+  // Executes `call` at most once per key and returns the key's outcome after it has been committed.
+  // Blocks on the database.
   absl::StatusOr<SandboxDone> run(const SandboxCall& call, base::Deadline deadline);
 
  private:
@@ -53,7 +60,7 @@ class SandboxLedger {
 
   postgres::Pool& pool_;
   postgres::Combiner<SandboxCall, SandboxDone> authorisations_;
-  postgres::Combiner<SandboxCall, SandboxDone> ends_;  // captures and voids
+  postgres::Combiner<SandboxCall, SandboxDone> ends_;  // Captures and voids.
 };
 
 }  // namespace bookstore::payment

@@ -24,14 +24,14 @@ constexpr std::array<TestCard, 4> kAtAuthorise = {{{"4000000000000002", "card_de
                                                    {"4000000000009987", "lost_card"},
                                                    {"4000000000009979", "stolen_card"}}};
 
-// Scenario cards: longer than payment waits for an answer, shorter than it waits for the call.
+// Longer than Payments::Config::pending_after_ms, but shorter than the provider timeout.
 constexpr base::DurationMs kLateMs = 2'500;
 constexpr base::DurationMs kLostMs = 200;
 constexpr base::DurationMs kSilentMs = 120'000;
 constexpr std::string_view kScenarioDigits = "40000099";
 
 struct Scenario {
-  std::string_view name;  // in the token
+  std::string_view name;  // Encoded in the provider token.
   std::array<Fault, 3> faults = {};
   size_t count = 0;
 };
@@ -57,7 +57,7 @@ constexpr std::array<Scenario, 15> kScenarios = {{
     {"s15", {{{"authorise", "lost_after", 1, kLostMs}, {"lookup", "lost_before", 1, kLostMs}}}, 2},
 }};
 
-// The scenario that a card's number asks for; null for an honest card.
+// Returns the scenario that a card number selects, or null for an ordinary card.
 const Scenario* scenario_of(std::string_view number) {
   if (number.size() != 16 || !number.starts_with(kScenarioDigits)) return nullptr;
   const size_t scenario =
@@ -74,7 +74,8 @@ std::string_view find(const std::array<TestCard, N>& cards, std::string_view num
   return {};
 }
 
-// The first thing that is wrong with the card as such; empty when it is valid.
+// Returns the decline code for the card's first validation error, or an empty string if it is
+// valid.
 std::string_view refusal_of(const transaction_verification::CardVerdict& verdict) {
   for (const auto& error : verdict.errors) {
     if (error.pointer == "/card/number") return "incorrect_number";
@@ -86,7 +87,8 @@ std::string_view refusal_of(const transaction_verification::CardVerdict& verdict
   return {};
 }
 
-// "card_declined" of "sbx_card_declined.01J…"; empty when it is no token of ours.
+// Extracts "card_declined" from "sbx_card_declined.01J…". Returns an empty string if the token is
+// not a sandbox token.
 std::string_view name_in(std::string_view provider_token) {
   const size_t dot = provider_token.find('.');
   if (!provider_token.starts_with(kTokenPrefix) || dot == std::string_view::npos) return {};

@@ -9,27 +9,35 @@
 
 namespace bookstore::payment {
 
-// One thing that the sandbox will do wrong with the calls of one step about an authorisation: a row
-// of sandbox.fault, where the kinds are.
+// The sandbox's rules for approving and declining cards; README.md lists the test cards. All
+// functions are pure.
+
+// A fault to inject into one step of a payment. Becomes a row of sandbox.fault; `kind` is the
+// stored name of a FaultKind.
 struct Fault {
   std::string_view step;
   std::string_view kind;
-  int calls = 1;  // that meet it
+  int calls = 1;  // Number of calls affected.
   base::DurationMs delay_ms = 0;
 };
 
-// How the sandbox judges: by the public test numbers of card processors, any other valid card is
-// good. At tokenise: …0127 and …0101 incorrect_cvc, …0069 expired_card, …0119 processing_error.
-// At authorise: …0002 card_declined, …9995 insufficient_funds, …9987 lost_card, …9979 stolen_card
-// (all 400000000000xxxx). 400000 99NN xxxxx c plays scenario NN of README.md, whatever the digits
-// x are, so that many shoppers can play one scenario with a card each. The verdict of authorise
-// and the scenario travel inside the token, so that the sandbox keeps no number. Pure.
+// Validates a card as of `now_ms` and returns a provider token that ends in `token_suffix`, or a
+// decline code. Accepts every valid card except the card processors' public test numbers
+// (400000000000xxxx):
+// - Declined here: …0127 and …0101 incorrect_cvc, …0069 expired_card, …0119 processing_error.
+// - Declined at authorisation: …0002 card_declined, …9995 insufficient_funds, …9987 lost_card,
+//   …9979 stolen_card.
+//
+// The number 4000 0099 NNxx xxxc selects scenario NN of README.md for any digits x, so that many
+// shoppers can run one scenario with distinct cards. The token encodes the scenario or the later
+// decline code, so the sandbox stores no card numbers.
 TokeniseAnswer judge_card(const Card& card, std::string_view cvc, base::WallMs now_ms,
                           std::string_view token_suffix);
 
-// The reason to decline an authorisation under this token; empty to approve.
+// Returns the code with which an authorisation of this token is declined, or an empty string if it
+// is approved. A token that the sandbox did not issue yields "unknown_token".
 std::string judge_token(std::string_view provider_token);
-// What goes wrong with a card of this token; empty for an honest one.
+// Returns the faults of the token's scenario, in static storage. Empty for an ordinary card.
 std::span<const Fault> faults_of(std::string_view provider_token);
 
 }  // namespace bookstore::payment

@@ -14,7 +14,7 @@ TokeniseAnswer judge(std::string_view number, std::string_view cvc = "123", uint
   return judge_card({number, month, year, "Ada Lovelace"}, cvc, kNowMs, "suffix");
 }
 
-TEST(SandboxRules, AnyOtherValidCardIsGood) {
+TEST(SandboxRules, ApprovesOrdinaryValidCards) {
   for (const char* number : {"4242424242424242", "5555555555554444", "2223003122003222",
                              "6011111111111117", "3566002020360505", "4111111111111111"}) {
     const auto answer = judge(number);
@@ -25,7 +25,7 @@ TEST(SandboxRules, AnyOtherValidCardIsGood) {
   EXPECT_EQ(judge("4242424242424242").brand, "visa");
 }
 
-TEST(SandboxRules, ThePublicTestNumbersRefuseWhereTheySay) {
+TEST(SandboxRules, DeclinesPublicTestNumbersAtDocumentedStep) {
   EXPECT_EQ(judge("4000000000000127").refusal, "incorrect_cvc");
   EXPECT_EQ(judge("4000000000000101").refusal, "incorrect_cvc");
   EXPECT_EQ(judge("4000000000000069").refusal, "expired_card");
@@ -36,7 +36,7 @@ TEST(SandboxRules, ThePublicTestNumbersRefuseWhereTheySay) {
   EXPECT_EQ(judge_token(judge("4000000000009979").provider_token), "stolen_card");
 }
 
-TEST(SandboxRules, WhatIsNoCardIsRefusedAndLeavesNoToken) {
+TEST(SandboxRules, DeclinesInvalidCardWithoutToken) {
   EXPECT_EQ(judge("4242424242424241").refusal, "incorrect_number");
   EXPECT_EQ(judge("").refusal, "incorrect_number");
   EXPECT_EQ(judge("4242424242424242", "12").refusal, "incorrect_cvc");
@@ -46,7 +46,7 @@ TEST(SandboxRules, WhatIsNoCardIsRefusedAndLeavesNoToken) {
   EXPECT_EQ(judge("4242424242424241").provider_token, "");
 }
 
-TEST(SandboxRules, ATokenThatIsNotOursIsDeclined) {
+TEST(SandboxRules, DeclinesForeignToken) {
   for (const char* token : {"", "sbx_", "sbx_approved", "tok_approved.x", "approved.x"}) {
     EXPECT_EQ(judge_token(token), "unknown_token") << token;
   }

@@ -42,7 +42,7 @@ class SandboxTest : public PaymentFixture {
   }
 };
 
-TEST_F(SandboxTest, AKeyIsDoneOnceHoweverOftenItIsAsked) {
+TEST_F(SandboxTest, RepeatedKeyTakesEffectOnce) {
   for (int i = 0; i < 3; ++i) {
     EXPECT_EQ(authorise("a"), Outcome::kApproved);
     EXPECT_EQ(capture("a", "c").outcome, Outcome::kApproved);
@@ -53,14 +53,14 @@ TEST_F(SandboxTest, AKeyIsDoneOnceHoweverOftenItIsAsked) {
   EXPECT_EQ(lookup("nobody asked").outcome, Outcome::kUnknown);
 }
 
-TEST_F(SandboxTest, ADeclineIsRememberedWithItsReason) {
+TEST_F(SandboxTest, DeclineIsStoredWithReason) {
   EXPECT_EQ(authorise("a", "sbx_insufficient_funds.1"), Outcome::kDeclined);
-  EXPECT_EQ(authorise("a"), Outcome::kDeclined);  // another token does not open the key again
+  EXPECT_EQ(authorise("a"), Outcome::kDeclined);  // A good token does not change the key's outcome.
   EXPECT_EQ(lookup("a").reason, "insufficient_funds");
   EXPECT_EQ(capture("a", "c").reason, "not_authorised");
 }
 
-TEST_F(SandboxTest, AnAuthorisationEndsOnce) {
+TEST_F(SandboxTest, AuthorisationIsCapturedOrVoidedOnce) {
   authorise("a");
   EXPECT_EQ(capture("a", "c").outcome, Outcome::kApproved);
   EXPECT_EQ(void_("a", "v").reason, "already_ended");
@@ -70,26 +70,27 @@ TEST_F(SandboxTest, AnAuthorisationEndsOnce) {
   EXPECT_EQ(capture("b", "c3").reason, "already_ended");
 }
 
-TEST_F(SandboxTest, OnlyTheAuthorisedAmountIsCaptured) {
+TEST_F(SandboxTest, CapturesOnlyAuthorisedAmount) {
   authorise("a");
   EXPECT_EQ(capture("a", "c", {"EUR", 2600}).reason, "amount_differs");
   EXPECT_EQ(capture("a", "c2", {"USD", 2599}).reason, "amount_differs");
   EXPECT_EQ(capture("a", "c3").outcome, Outcome::kApproved);
 }
 
-TEST_F(SandboxTest, ACanceledKeyRefusesEveryLaterCall) {
+TEST_F(SandboxTest, CanceledKeyRejectsLaterAuthoriseAndCapture) {
   EXPECT_EQ(cancel("a"), Outcome::kClosed);
   EXPECT_EQ(authorise("a"), Outcome::kClosed);
   EXPECT_EQ(approved("authorise"), 0);
 
   authorise("b");
-  EXPECT_EQ(cancel("b"), Outcome::kApproved);  // what had happened is said, and voided
+  // Returns the earlier outcome, so that it can be voided.
+  EXPECT_EQ(cancel("b"), Outcome::kApproved);
   EXPECT_EQ(capture("b", "c").reason, "authorisation_closed");
   EXPECT_EQ(void_("b", "v").outcome, Outcome::kApproved);
   EXPECT_EQ(cancel("b"), Outcome::kApproved);
 }
 
-TEST_F(SandboxTest, CaptureAndVoidAtOnceEndItOnce) {
+TEST_F(SandboxTest, ConcurrentCaptureAndVoidApproveExactlyOne) {
   for (int round = 0; round < 20; ++round) {
     const std::string a = absl::StrCat("a", round);
     authorise(a);
@@ -106,8 +107,9 @@ TEST_F(SandboxTest, CaptureAndVoidAtOnceEndItOnce) {
   }
 }
 
-// A connection keeps its plans. Those of a new shop read whole tables, if nothing forbids it.
-TEST_F(SandboxTest, ACaptureReadsAsLittleOfALongLedgerAsOfAShortOne) {
+// A connection caches its query plans. A plan made while the table is empty would keep using a
+// sequential scan unless that is prevented.
+TEST_F(SandboxTest, CaptureDoesNotScanLargeLedger) {
   postgres::Pool one({postgres::TestDatabase::shared().conninfo(), 1}, clock_);
   SandboxProvider provider(one, random_);
   const auto buy = [&](const std::string& key) {

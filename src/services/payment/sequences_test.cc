@@ -1,9 +1,11 @@
-// Random call sequences: payment's SQL and the sandbox must answer and leave rows as the pure table
-// says, and payment and provider in memory, which simulators use, must answer as they do. Each
-// order lives through a sequence of its own: Prepare, Commit and Abort in any order and batch,
-// repeated, under fences that rise and fall, over a line to the provider that loses requests and
-// answers, in a payment process that is restarted. BOOKSTORE_SEQUENCES sets how many,
-// BOOKSTORE_SEED replays one run: which call is lost depends on the seed and the key alone.
+// Model-based test with random call sequences. Payments and the sandbox must return the same
+// results and leave the same rows as a model built on decide(). InMemoryPayments and
+// InMemoryProvider, which the simulators use, must return the same results too.
+//
+// Each order receives its own sequence of Prepare, Commit and Abort, in random order and batches,
+// with retries, stale fencing tokens, lost provider requests and responses, and restarts of
+// Payments. BOOKSTORE_SEQUENCES sets the number of orders. BOOKSTORE_SEED replays a run: which
+// calls are lost depends only on the seed and the idempotency key.
 #include <gtest/gtest.h>
 
 #include <cstdlib>
@@ -29,8 +31,8 @@ uint64_t number_of(const char* variable, uint64_t otherwise) {
   return text == nullptr ? otherwise : std::strtoull(text, nullptr, 10);
 }
 
-// Loses one request and one answer in ten: the n-th call about a key has the same luck on every
-// line of one seed, whatever thread makes it.
+// Wraps a provider and drops 10% of the requests and 10% of the responses. With equal seeds, the
+// n-th call for a key is treated the same in every instance, regardless of the calling thread.
 class SeededLine final : public Provider {
  public:
   SeededLine(Provider& provider, uint64_t seed) : provider_(provider), seed_(seed) {}
@@ -60,23 +62,23 @@ class SeededLine final : public Provider {
 
  private:
   template <class Call>
-  absl::StatusOr<ProviderAnswer> over(const std::string& what, const std::string& key, Call call) {
+  absl::StatusOr<ProviderAnswer> over(const std::string& operation_name, const std::string& key, Call call) {
     uint64_t dice;
     {
       const std::lock_guard lock(mutex_);
-      const std::string name = what + "/" + key;
+      const std::string name = operation_name + "/" + key;
       base::SeededRandom random(base::hash64(name, seed_ + calls_[name]++));
       dice = random.below(10);
     }
     if (dice == 0) return absl::UnavailableError("request lost");
     auto answer = call();
-    if (dice == 1) return absl::DeadlineExceededError("answer lost");
+    if (dice == 1) return absl::DeadlineExceededError("response lost");
     return answer;
   }
 
   Provider& provider_;
   const uint64_t seed_;
-  std::mutex mutex_;  // guards calls_
+  std::mutex mutex_;  // Guards calls_.
   std::map<std::string, uint64_t> calls_;
 };
 
@@ -88,10 +90,10 @@ struct ModelRow {
   State state = State::kNone;
   std::string reason;
   uint64_t fence = 0;
-  std::map<std::string, Outcome> ledger;  // by step
+  std::map<std::string, Outcome> ledger;  // By step.
 };
 
-// What payment must do, from the pure table and the pure conversations with the provider.
+// Reference model of Payments, built from decide() and the functions of provider_steps.h.
 class Model {
  public:
   explicit Model(Provider& line) : line_(line) {}
@@ -211,7 +213,7 @@ class PaymentSequences : public PaymentFixture {
       ASSERT_EQ(rows[id].ledger, expected->second.ledger) << id;
     }
   }
-  // The sandbox's whole ledger, key by key.
+  // Compares the sandbox's entire ledger with `model`, key by key.
   void expect_same_operations(const InMemoryProvider& model) {
     std::map<std::string, std::string> at_sandbox, expected;
     for (const auto row :
@@ -230,13 +232,13 @@ class PaymentSequences : public PaymentFixture {
   std::unique_ptr<Payments> payments_;
 };
 
-TEST_F(PaymentSequences, SqlAndThePureTableAgree) {
+TEST_F(PaymentSequences, PaymentsAndFakesMatchModel) {
   const uint64_t seed = number_of("BOOKSTORE_SEED", 20261122);
   const uint64_t sequences = number_of("BOOKSTORE_SEQUENCES", 500);
   SCOPED_TRACE(absl::StrCat("BOOKSTORE_SEED=", seed, " BOOKSTORE_SEQUENCES=", sequences));
   base::SeededRandom random(seed);
   constexpr size_t kAtOnce = 24;
-  // Ids and tokens from the seed alone, so that a run is replayed with its keys.
+  // Derives ids and tokens from the seed only, so that a replay uses the same idempotency keys.
   base::SeededRandom ids(seed + 1);
   SeededLine line(*sandbox_, seed);
   InMemoryProvider model_provider;
@@ -283,7 +285,7 @@ TEST_F(PaymentSequences, SqlAndThePureTableAgree) {
       last_ask = static_cast<Ask>(random.below(3));
     }
     last_batch = batch;
-    if (random.below(20) == 0) continue;  // the coordinator's request was lost
+    if (random.below(20) == 0) continue;  // Simulates a lost coordinator request.
     std::vector<OrderCall> calls;
     for (const Alive& order : batch) calls.push_back(order.call);
     const auto answers = payments_->call(last_ask, fence, calls, deadline());
@@ -309,17 +311,18 @@ TEST_F(PaymentSequences, SqlAndThePureTableAgree) {
     });
   }
   expect_same_operations(model_provider);
-  // Nothing was charged that is not committed, nothing stays authorised that was given up, and our
-  // ledger is the provider's.
+  // The audit view checks that only committed orders were captured, that no aborted order has an
+  // open authorisation, and that the payment ledger matches the provider's.
   for (const auto row : sql({"SELECT name, subject, found FROM payment.published_audit"})) {
     ADD_FAILURE() << row.text("name") << " " << row.text("subject") << " " << row.text("found");
   }
-  // Sequences ended everywhere but where only a refused capture leads; every answer was given.
+  // Checks coverage: sequences ended in every state except kCaptureRefused, and every result code
+  // occurred.
   EXPECT_EQ(ends.size(), 8u);
   EXPECT_EQ(given.size(), participant::kAnswers.size());
 }
 
-TEST_F(PaymentSequences, ACallWithoutOrdersLeavesTheFenceWhereItIs) {
+TEST_F(PaymentSequences, EmptyBatchDoesNotRaiseFencingToken) {
   restart(*sandbox_);
   InMemoryPayments in_memory;
   InMemoryProvider provider;

@@ -11,10 +11,11 @@ namespace {
 
 namespace wire = contracts::payment;
 
-// Zeroes number and code when the call is over, whatever way it went.
+// Zeroes the request's card number and security code on scope exit.
 class ZeroCard {
  public:
-  // rpc::Server hands out its own request object as const and drops it after the handler.
+  // The const_cast is safe: rpc::Server owns the non-const request and discards it after the
+  // handler.
   explicit ZeroCard(const wire::TokeniseRequest& request)
       : request_(const_cast<wire::TokeniseRequest&>(request)) {}
   ~ZeroCard() {
@@ -99,19 +100,19 @@ void add_metrics(telemetry::Registry& metrics, const Payments& payments,
                  const VaultSweeper& sweeper) {
   const auto calls = [&](const std::string& what) -> telemetry::Counter& {
     return metrics.counter("bookstore_payment_provider_calls_total",
-                           "Conversations with the provider: begun, without an outcome, answered "
-                           "after their caller had left, not begun for want of room",
-                           {{"what", what}});
+                           "Provider calls by event: started, unknown (failed without an outcome), "
+                           "late (finished after the caller's wait), not_admitted (queue full)",
+                           {{"event", what}});
   };
   const auto removed = [&](const std::string& why) -> telemetry::Counter& {
-    return metrics.counter("bookstore_payment_vault_removed_total", "Cards taken out of the vault",
-                           {{"why", why}});
+    return metrics.counter("bookstore_payment_vault_removed_total", "Cards deleted from the vault",
+                           {{"reason", why}});
   };
   auto& failures = metrics.counter("bookstore_payment_vault_sweep_failures_total",
-                                   "Sweeps of the vault that the database did not let end");
+                                   "Vault sweeps that failed with a database error");
   metrics.on_collect([&payments, &sweeper, &started = calls("started"), &unknown = calls("unknown"),
                       &late = calls("late"), &not_admitted = calls("not_admitted"),
-                      &ended = removed("order_ended"), &unnamed = removed("unnamed"), &failures] {
+                      &ended = removed("order_ended"), &unnamed = removed("unreferenced"), &failures] {
     const auto provider = payments.provider_counters();
     started.raise_to(provider.started);
     unknown.raise_to(provider.unknown);

@@ -8,14 +8,14 @@
 
 namespace bookstore::payment {
 
-// The gRPC face: bookstore.payment.v1.Payment. Tokenise carries the order's clock in the call's
-// metadata, the others carry each order's clock in the message. All must outlive the server's last
-// call. Before server.start().
+// Registers the gRPC service bookstore.payment.v1.Payment. Tokenise carries the order's vector
+// clock in the call metadata; the other methods carry one per order in the request message. Call it
+// before server.start(). `vault`, `payments` and `metrics` must outlive the server's last call.
 void add_service(rpc::Server& server, Vault& vault, Payments& payments,
                  telemetry::Registry& metrics);
 
-// What goes on behind the calls: the provider's answers, and cards taken out of the vault. Both
-// must outlive the last render().
+// Registers the counters for provider calls and vault sweeps. `payments` and `sweeper` must outlive
+// the last metrics.render().
 void add_metrics(telemetry::Registry& metrics, const Payments& payments,
                  const VaultSweeper& sweeper);
 

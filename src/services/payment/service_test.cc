@@ -12,7 +12,7 @@ namespace {
 
 namespace wire = contracts::payment;
 
-// The service as orchestrator and executor see it: over a socket.
+// Tests the service over a socket, as the orchestrator and the executor call it.
 class PaymentServiceTest : public PaymentFixture {
  protected:
   void SetUp() override {
@@ -47,7 +47,7 @@ class PaymentServiceTest : public PaymentFixture {
   std::unique_ptr<rpc::Client> client_;
 };
 
-TEST_F(PaymentServiceTest, ACardTravelsFromTokeniseToCaptureWithItsClock) {
+TEST_F(PaymentServiceTest, PropagatesVectorClockFromTokeniseToCapture) {
   const std::string order = new_order();
   auto recorder = std::make_shared<causality::Recorder>("orchestrator-1");
   const auto tokenised =
@@ -55,7 +55,7 @@ TEST_F(PaymentServiceTest, ACardTravelsFromTokeniseToCaptureWithItsClock) {
                              {.deadline = deadline(), .order = {order, {1, 0}, recorder}});
   ASSERT_TRUE(tokenised.ok()) << tokenised.status();
   EXPECT_EQ(tokenised->last4(), "4242");
-  EXPECT_EQ(recorder->clock().at("payment"), 2u);  // it received, and sent its reply
+  EXPECT_EQ(recorder->clock().at("payment"), 2u);  // One receive event and one send event.
 
   wire::PrepareRequest prepare;
   prepare.set_fence(1);
@@ -83,12 +83,13 @@ TEST_F(PaymentServiceTest, ACardTravelsFromTokeniseToCaptureWithItsClock) {
   EXPECT_EQ(aborted->orders(0).reason(), "was_committed");
 }
 
-// On a real PostgreSQL; the fakes pass the same in src/domain/checkout/fake_services_test.cc.
-TEST_F(PaymentServiceTest, KeepsThePromisesOfTokenise) {
+// Runs the contract against PostgreSQL. tests/fakes/checkout/fake_services_test.cc runs it against
+// the fakes.
+TEST_F(PaymentServiceTest, SatisfiesTokeniseContract) {
   EXPECT_THAT(broken_tokenise_promises(*client_, clock_, random_), ::testing::IsEmpty());
 }
 
-TEST_F(PaymentServiceTest, ARefusedCardIsAnAnswer) {
+TEST_F(PaymentServiceTest, DeclinedCardIsNormalResponse) {
   const auto refused = client_->call_and_wait(
       wire::kTokenise, card_of(new_order(), "4000000000000127"), {.deadline = deadline()});
   ASSERT_TRUE(refused.ok()) << refused.status();
@@ -96,7 +97,7 @@ TEST_F(PaymentServiceTest, ARefusedCardIsAnAnswer) {
   EXPECT_EQ(refused->token(), "");
 }
 
-TEST_F(PaymentServiceTest, WithoutItsDatabaseItSaysSoAndThatItIsRetryable) {
+TEST_F(PaymentServiceTest, ReturnsRetryableErrorWhenDatabaseIsDown) {
   const std::string nowhere = "host=/nowhere dbname=bookstore";
   postgres::Pool pool({nowhere, 1}, clock_);
   Vault vault(pool, *sandbox_, random_, crypto::Secret(std::string(32, 'p')), "payment");

@@ -31,7 +31,7 @@ constexpr size_t kOrderIdMax = 64;
 constexpr Statement kRememberKey{
     "INSERT INTO payment.key_check (value) VALUES ($1) ON CONFLICT DO NOTHING"};
 constexpr Statement kReadKey{"SELECT value FROM payment.key_check"};
-// A first call, the usual one, is told apart without a transaction.
+// Checks for an existing row without opening a transaction.
 constexpr Statement kIsRepeat{
     "SELECT FROM payment.vault WHERE order_id = $1 AND attempt = $2 AND restart = $3"};
 constexpr Statement kFindEpoch{
@@ -49,7 +49,8 @@ constexpr Statement kInsertCards{
 constexpr Statement kReadCard{
     "SELECT order_id, sealed FROM payment.vault WHERE token = $1 AND refusal IS NULL"};
 
-// What the sealed bytes belong to: moving them to another row makes them unreadable.
+// Returns the associated data for encryption. It binds the ciphertext to its row, so that a copy in
+// another row fails to decrypt.
 std::string owner_of(std::string_view token, std::string_view order_id) {
   base::ByteWriter writer;
   writer.string("bookstore vault v1");
@@ -69,7 +70,7 @@ crypto::Secret card_bytes(const Card& card) {
 }
 
 absl::Status check_shape(const TokeniseCall& call) {
-  // The values are never named: only which field it is.
+  // Error messages name the field but never include its value, which may be card data.
   if (call.order_id.empty() || call.order_id.size() > kOrderIdMax) {
     return absl::InvalidArgumentError("order_id is missing or too long");
   }
@@ -81,7 +82,7 @@ absl::Status check_shape(const TokeniseCall& call) {
   return absl::OkStatus();
 }
 
-// The call as two events; `known` is where our clock of the order stood.
+// Records the call's receive and send events in `reply`, continuing from the clock `stored`.
 void tell_history(const std::string& host, const causality::VectorClock& known,
                   const causality::VectorClock& incoming, TokeniseReply& reply) {
   causality::History history(host, known);
@@ -115,7 +116,7 @@ absl::Status Vault::check_key(base::Deadline deadline) {
     return absl::OkStatus();
   }
   return absl::FailedPreconditionError(
-      "this database was made with another platform key: start with the key file (or "
+      "this database was created with another platform key: start with the key file (or "
       "BOOKSTORE_PLATFORM_KEY) that belongs to it, or the cards in its vault stay unreadable");
 }
 
@@ -124,7 +125,7 @@ absl::StatusOr<TokeniseReply> Vault::tokenise(const TokeniseCall& call, base::De
   const absl::StatusOr<TokeniseAnswer> answer =
       provider_.tokenise(call.card, call.cvc, deadline.at_most(pool_.clock(), kProviderMs));
   if (!answer.ok()) {
-    // A repeat needs no provider: it has its answer.
+    // A retry can be served from the stored result without the provider.
     BOOKSTORE_ASSIGN_OR_RETURN(auto known, repeat(call, deadline));
     return known ? absl::StatusOr<TokeniseReply>(*std::move(known)) : answer.status();
   }
@@ -139,10 +140,10 @@ absl::StatusOr<TokeniseReply> Vault::tokenise(const TokeniseCall& call, base::De
   tell_history(host_, {}, call.clock, reply);
   BOOKSTORE_ASSIGN_OR_RETURN(const bool inserted, insert(call, judged, reply, deadline));
   if (!inserted) {
-    // A repeat, or the same call runs twice at once: the first one's answer counts. Nearly every
-    // call is a first one, so this is found out by the insert and not by a read before it.
+    // This is a retry or a concurrent duplicate, and the first result wins. Retries are rare, so
+    // the insert detects them instead of a preceding read.
     BOOKSTORE_ASSIGN_OR_RETURN(auto known, repeat(call, deadline));
-    if (!known) return absl::AbortedError("the order's vault row was removed meanwhile");
+    if (!known) return absl::AbortedError("the order's vault row was deleted concurrently; retry the call");
     return *std::move(known);
   }
   if (!reply.refusal.empty()) reply.token.clear();
@@ -162,7 +163,7 @@ absl::StatusOr<std::optional<TokeniseReply>> Vault::repeat(const TokeniseCall& c
         if (rows.empty()) return absl::OkStatus();
         const Row row = rows[0];
         const auto known = causality::VectorClock::decode(row.bytes("clock"));
-        if (!known) return absl::DataLossError("a vault row's clock is damaged");
+        if (!known) return absl::DataLossError("payment.vault has a corrupt vector clock for this order");
         found = TokeniseReply{.token = row.text("token"),
                               .refusal = row.maybe_text("refusal").value_or(""),
                               .brand = row.text("brand"),
@@ -220,7 +221,7 @@ absl::StatusOr<std::vector<bool>> Vault::insert_all(std::span<const NewCard* con
 
 absl::StatusOr<StoredCard> Vault::read(const std::string& token, base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool_.query(kReadCard, {token}, deadline));
-  if (rows.empty()) return absl::NotFoundError("no card under this token");
+  if (rows.empty()) return absl::NotFoundError("the vault has no card for this token");
   BOOKSTORE_ASSIGN_OR_RETURN(const crypto::Secret plain,
                              crypto::open(key_.reveal(), rows[0].bytes("sealed"),
                                           owner_of(token, rows[0].text("order_id"))));
@@ -231,7 +232,7 @@ absl::StatusOr<StoredCard> Vault::read(const std::string& token, base::Deadline 
   card.expiry_month = reader.u32();
   card.expiry_year = reader.u32();
   card.holder_name = crypto::Secret(reader.string());
-  if (version != 1 || !reader.finished()) return absl::DataLossError("the sealed card is damaged");
+  if (version != 1 || !reader.finished()) return absl::DataLossError("the decrypted card has an invalid format");
   return card;
 }
 

@@ -19,24 +19,27 @@
 
 namespace bookstore::payment {
 
+// The card vault behind Payment.Tokenise.
+
+// The arguments of Vault::tokenise(). The views must stay valid during the call.
 struct TokeniseCall {
   std::string order_id;
   causality::Epoch epoch;
   Card card;
   std::string_view cvc;
-  causality::VectorClock clock;  // the caller's, with its send event
+  causality::VectorClock clock;  // The caller's clock, including its send event.
 };
 
 struct TokeniseReply {
-  std::string token;    // empty when refused
-  std::string refusal;  // empty when accepted
+  std::string token;  // Empty if the card was declined.
+  std::string refusal;  // Empty if the card was accepted.
   std::string brand;
-  std::string last4;             // empty for what is no card number
-  causality::VectorClock clock;  // after the reply's send event
+  std::string last4;  // Empty if the input is not a card number.
+  causality::VectorClock clock;  // The order's clock after the reply's send event.
   std::vector<causality::Event> events;
 };
 
-// A card as it comes out of the vault; zeroed when it dies.
+// A decrypted card. Number and holder name are zeroed on destruction.
 struct StoredCard {
   crypto::Secret number;
   uint32_t expiry_month = 0;
@@ -44,23 +47,29 @@ struct StoredCard {
   crypto::Secret holder_name;
 };
 
-// Cards at rest, each sealed with a key derived from the platform key and bound to its token and
-// order. The security code goes to the provider and nowhere else. Any thread.
+// Vault stores cards in payment.vault. Each card is encrypted with a key derived from the platform
+// key and authenticated together with its token and order id. The security code is passed to the
+// provider and never stored. All methods block on the database. Thread-safe.
 class Vault {
  public:
-  // `host` is our name in the clocks. All references outlive the vault.
+  // `host` is this service's name in vector clocks. `pool`, `provider` and `random` must outlive
+  // the vault.
   Vault(postgres::Pool& pool, Provider& provider, base::Random& random,
         const crypto::Secret& platform_key, std::string host);
 
-  // Once, at start: FAILED_PRECONDITION with a clear sentence when the database was made with
-  // another platform key. Remembers the key's check value in an empty database.
+  // Verifies the platform key; call it once at startup. Stores the key's check value if the
+  // database has none. Returns FAILED_PRECONDITION if the database was created with a different
+  // key.
   absl::Status check_key(base::Deadline deadline);
 
-  // Asks the provider about the card, then stores it (or the refusal). The same order and epoch
-  // again gives the same answer without asking, and continues the same clock.
+  // Validates the card with the provider, then stores the card or the decline. Idempotent by order
+  // id and epoch: a retry returns the stored result, even if the provider is unavailable, and
+  // continues the stored vector clock. Returns INVALID_ARGUMENT if the order id is missing or a
+  // field is too long.
   absl::StatusOr<TokeniseReply> tokenise(const TokeniseCall& call, base::Deadline deadline);
 
-  // NOT_FOUND for an unknown token or a refused card; DATA_LOSS when the row was changed.
+  // Decrypts the card of `token`. Returns NOT_FOUND for an unknown token or a declined card, and
+  // DATA_LOSS if the row was modified or encrypted with a different key.
   absl::StatusOr<StoredCard> read(const std::string& token, base::Deadline deadline);
 
  private:
@@ -68,16 +77,19 @@ class Vault {
     std::string token;
     std::string order_id;
     causality::Epoch epoch;
-    std::string sealed = {};  // empty for a refused one
+    std::string sealed = {};  // Ciphertext; empty for a declined card.
     std::optional<std::string> provider_token = {}, refusal = {};
     std::string brand, last4;
     std::string clock;
   };
+  // Returns the stored result for the call's order and epoch, and advances its clock. Returns
+  // nullopt if there is none.
   absl::StatusOr<std::optional<TokeniseReply>> repeat(const TokeniseCall& call,
                                                       base::Deadline deadline);
+  // Returns false if a row for the call's order and epoch already exists.
   absl::StatusOr<bool> insert(const TokeniseCall& call, const TokeniseAnswer& judged,
                               const TokeniseReply& reply, base::Deadline deadline);
-  // Which of them are new. Cards that come together are one transaction.
+  // Inserts the cards of concurrent calls in one transaction. Returns for each whether it was new.
   absl::StatusOr<std::vector<bool>> insert_all(std::span<const NewCard* const> cards,
                                                base::Deadline deadline);
 

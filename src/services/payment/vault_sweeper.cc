@@ -9,10 +9,11 @@ namespace {
 
 constexpr base::DurationMs kSweepMs = 10'000;
 
-// SKIP LOCKED: a card that is tokenised again at this moment waits for the next sweep. While its
-// order is `received` nobody has named it yet: a clock that is set ahead must not take it.
+// SKIP LOCKED leaves a row that a Tokenise retry has locked for the next sweep. An order in the
+// state `received` does not reference its card yet, so the card is kept regardless of its age;
+// otherwise a forward clock jump could delete it.
 constexpr postgres::Statement kSweep{
-    "WITH dead AS ("
+    "WITH expired AS ("
     "  SELECT v.token, o.state IS NOT NULL"
     "    AND o.state IN ('rejected', 'completed', 'failed', 'canceled') AS ended"
     "  FROM payment.vault v LEFT JOIN orders.published_order_states o USING (order_id)"
@@ -21,10 +22,11 @@ constexpr postgres::Statement kSweep{
     "         AND o.state IS DISTINCT FROM 'received'"
     "         AND o.card_token IS DISTINCT FROM v.token)"
     "  ORDER BY v.created_at LIMIT $2 FOR UPDATE OF v SKIP LOCKED), "
-    "gone AS ("
-    "  DELETE FROM payment.vault v USING dead WHERE v.token = dead.token RETURNING dead.ended) "
+    "deleted AS ("
+    "  DELETE FROM payment.vault v USING expired WHERE v.token = expired.token"
+    "  RETURNING expired.ended) "
     "SELECT count(*) FILTER (WHERE ended) AS ended, count(*) FILTER (WHERE NOT ended) AS unnamed "
-    "FROM gone"};
+    "FROM deleted"};
 
 }  // namespace
 

@@ -11,35 +11,42 @@
 
 namespace bookstore::payment {
 
-// Takes cards out of the vault: a card dies with its order's end, which orders publishes, and one
-// that no order row names (an earlier attempt's) after an hour, if its order is decided. Soon after
-// a payment ended, and every few seconds anyway; so many rows a transaction. Owns its thread; any
-// number of sweepers may run, on any machine.
+// VaultSweeper deletes cards that are no longer needed from the vault (docs/protocol.md M5):
+// - cards of orders that have reached a terminal state in orders.published_order_states;
+// - cards that no order references, such as those of an earlier checkout attempt, once they are
+//   older than `unreferenced_ttl_ms` and their order is not in the state `received`.
+//
+// Sweeps on its own thread, periodically and shortly after a payment ends. Any number of sweepers
+// may run against one database. Thread-safe.
 class VaultSweeper {
  public:
   struct Config {
     base::DurationMs every_ms = 10'000;
-    // An order's end is projected a moment after its payment's; ends in between are swept together.
+    // Delay from payment_ended() to the sweep. The order's terminal state reaches the database
+    // shortly after the payment ends, and payments that end during the delay share one sweep.
     base::DurationMs after_end_ms = 1'000;
     base::DurationMs unnamed_ms = 3'600'000;
-    int64_t rows_max = 256;  // of one transaction
+    int64_t rows_max = 256;  // Maximum rows deleted per transaction.
   };
+  // Numbers of deleted cards.
   struct Swept {
-    uint64_t ended = 0;    // of orders that ended
-    uint64_t unnamed = 0;  // of no order
+    uint64_t ended = 0;  // Cards of orders in a terminal state.
+    uint64_t unnamed = 0;  // Cards that no order referenced.
   };
   struct Counters {
     Swept swept;
+    // Failed background sweeps.
     uint64_t failures = 0;
   };
-  // `pool` outlives it.
+  // Starts the background thread. `pool` must outlive the sweeper.
   VaultSweeper(postgres::Pool& pool, Config config);
   VaultSweeper(const VaultSweeper&) = delete;
   VaultSweeper& operator=(const VaultSweeper&) = delete;
 
-  // A payment was committed, aborted or refused. Never waits. Any thread.
+  // Schedules a sweep because a payment was committed, aborted or refused. Does not block.
   void payment_ended();
-  // Until nothing is left to take. Any thread.
+  // Deletes eligible cards in batches until none remain, and returns their numbers. Blocks on the
+  // database.
   absl::StatusOr<Swept> sweep(base::Deadline deadline);
   Counters counters() const;
 
@@ -48,7 +55,7 @@ class VaultSweeper {
 
   postgres::Pool& pool_;
   const Config config_;
-  mutable std::mutex mutex_;  // guards counters_
+  mutable std::mutex mutex_;  // Guards counters_.
   Counters counters_;
   base::PeriodicTask task_;
 };

@@ -25,7 +25,7 @@ class VaultSweeperTest : public PaymentFixture {
     PaymentFixture::SetUp();
     if (!IsSkipped()) sql({"DELETE FROM orders.orders"});
   }
-  // The card of an order whose row is in this state and names it.
+  // Creates an order in `state` that references a new card, and returns the card's token.
   std::string card_of_order_in(const std::string& state) {
     const std::string order = new_order();
     const std::string token = vault_card(order);
@@ -42,12 +42,12 @@ class VaultSweeperTest : public PaymentFixture {
   static VaultSweeper::Config by_hand() { return {.every_ms = 3'600'000, .rows_max = 3}; }
 };
 
-TEST_F(VaultSweeperTest, ACardDiesWithItsOrdersEndAndNoSooner) {
+TEST_F(VaultSweeperTest, DeletesCardOnlyWhenOrderIsTerminal) {
   std::vector<std::string> kept, gone;
   for (const char* state :
        {"received", "in_review", "submitting", "accepted", "executing", "needs_attention"}) {
     kept.push_back(card_of_order_in(state));
-    make_old(kept.back());  // however long it takes
+    make_old(kept.back());  // The age of a referenced card is irrelevant.
   }
   for (const char* state : {"rejected", "completed", "failed", "canceled"}) {
     for (int i = 0; i < 2; ++i) gone.push_back(card_of_order_in(state));
@@ -63,16 +63,16 @@ TEST_F(VaultSweeperTest, ACardDiesWithItsOrdersEndAndNoSooner) {
   EXPECT_EQ(sweeper.counters().swept.ended, 8u);
 }
 
-TEST_F(VaultSweeperTest, ACardThatNoOrderNamesDiesAfterAnHour) {
+TEST_F(VaultSweeperTest, DeletesUnreferencedCardAfterOneHour) {
   const std::string young = vault_card(new_order());
   const std::string old = vault_card(new_order());
   make_old(old);
-  // An order that another attempt checked, with another card.
+  // This order references the card of a later checkout attempt.
   const std::string order = new_order();
   const std::string earlier = vault_card(order);
   make_old(earlier);
   sql(kOrder, {order, "accepted", "the later one"});
-  // One that is being checked and has not named its card yet: however late the clock says it is.
+  // This order is still being checked and references no card yet. Its card is kept at any age.
   const std::string checked = new_order();
   const std::string unnamed = vault_card(checked);
   make_old(unnamed);
@@ -88,7 +88,7 @@ TEST_F(VaultSweeperTest, ACardThatNoOrderNamesDiesAfterAnHour) {
   EXPECT_TRUE(there(unnamed));
 }
 
-TEST_F(VaultSweeperTest, APaymentThatEndsWakesIt) {
+TEST_F(VaultSweeperTest, EndedPaymentTriggersSweep) {
   VaultSweeper sweeper(*pool_, {.every_ms = 3'600'000, .after_end_ms = 1});
   Payments payments(*pool_, *sandbox_, {.payment_ended = [&] { sweeper.payment_ended(); }});
   const std::string order = new_order();
@@ -102,7 +102,7 @@ TEST_F(VaultSweeperTest, APaymentThatEndsWakesIt) {
   while (there(token)) ASSERT_FALSE(by.passed(clock_));
 }
 
-TEST_F(VaultSweeperTest, WithoutItsDatabaseItCountsTheFailureAndGoesOn) {
+TEST_F(VaultSweeperTest, CountsFailuresAndContinuesWhenDatabaseIsDown) {
   postgres::Pool nowhere({"host=/nonexistent", 1}, clock_);
   VaultSweeper sweeper(nowhere, {.every_ms = 1});
   const auto by = deadline();

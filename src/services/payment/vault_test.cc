@@ -16,29 +16,29 @@ using ::testing::Not;
 
 constexpr char kNumber[] = "4242424242424242";
 
-// Nobody answers there.
+// A provider whose calls all fail with UNAVAILABLE.
 class SilentProvider final : public Provider {
  public:
   absl::StatusOr<TokeniseAnswer> tokenise(const Card&, std::string_view, base::Deadline) override {
-    return absl::UnavailableError("silent");
+    return absl::UnavailableError("provider is down");
   }
   absl::StatusOr<ProviderAnswer> authorise(const std::string&, const base::Money&,
                                            const std::string&, base::Deadline) override {
-    return absl::UnavailableError("silent");
+    return absl::UnavailableError("provider is down");
   }
   absl::StatusOr<ProviderAnswer> capture(const std::string&, const base::Money&, const std::string&,
                                          base::Deadline) override {
-    return absl::UnavailableError("silent");
+    return absl::UnavailableError("provider is down");
   }
   absl::StatusOr<ProviderAnswer> void_authorisation(const std::string&, const std::string&,
                                                     base::Deadline) override {
-    return absl::UnavailableError("silent");
+    return absl::UnavailableError("provider is down");
   }
   absl::StatusOr<ProviderAnswer> lookup(const std::string&, base::Deadline) override {
-    return absl::UnavailableError("silent");
+    return absl::UnavailableError("provider is down");
   }
   absl::StatusOr<ProviderAnswer> cancel(const std::string&, base::Deadline) override {
-    return absl::UnavailableError("silent");
+    return absl::UnavailableError("provider is down");
   }
 };
 
@@ -67,7 +67,7 @@ class VaultTest : public PaymentFixture {
   std::unique_ptr<Vault> vault_;
 };
 
-TEST_F(VaultTest, KeepsTheCardForItsToken) {
+TEST_F(VaultTest, ReadsStoredCardByToken) {
   const std::string order = new_order();
   const auto reply = tokenise(order);
   EXPECT_EQ(reply.last4, "4242");
@@ -81,7 +81,7 @@ TEST_F(VaultTest, KeepsTheCardForItsToken) {
   EXPECT_EQ(vault_->read("nothing", deadline()).status().code(), absl::StatusCode::kNotFound);
 }
 
-TEST_F(VaultTest, NoRowAnywhereHoldsNumberOrCode) {
+TEST_F(VaultTest, StoresNoPlaintextCardData) {
   tokenise(new_order());
   tokenise(new_order(), "4000000000000127");
   for (const char* table : {"payment.vault", "sandbox.operation", "payment.ledger"}) {
@@ -93,12 +93,12 @@ TEST_F(VaultTest, NoRowAnywhereHoldsNumberOrCode) {
       EXPECT_THAT(row.text("row"), Not(HasSubstr("Lovelace")));
     }
   }
-  // A bytea's text form is hexadecimal: look into it too.
+  // The text form of a bytea is hexadecimal, so check the raw bytes as well.
   const auto sealed = sql({"SELECT sealed FROM payment.vault WHERE sealed IS NOT NULL"});
   EXPECT_THAT(sealed[0].bytes("sealed"), Not(HasSubstr(kNumber)));
 }
 
-TEST_F(VaultTest, ACardInAnotherRowOrUnderAnotherKeyIsUnreadable) {
+TEST_F(VaultTest, ReadFailsWithWrongKeyOrCopiedCiphertext) {
   const auto one = tokenise(new_order());
   const auto two = tokenise(new_order(), "5555555555554444");
   EXPECT_EQ(make('q')->read(one.token, deadline()).status().code(), absl::StatusCode::kDataLoss);
@@ -108,7 +108,7 @@ TEST_F(VaultTest, ACardInAnotherRowOrUnderAnotherKeyIsUnreadable) {
   EXPECT_EQ(vault_->read(one.token, deadline()).status().code(), absl::StatusCode::kDataLoss);
 }
 
-TEST_F(VaultTest, AnotherPlatformKeyIsRefusedAtStart) {
+TEST_F(VaultTest, CheckKeyRejectsDifferentPlatformKey) {
   EXPECT_TRUE(vault_->check_key(deadline()).ok());
   EXPECT_TRUE(make('p')->check_key(deadline()).ok());
   const absl::Status other = make('q')->check_key(deadline());
@@ -116,7 +116,7 @@ TEST_F(VaultTest, AnotherPlatformKeyIsRefusedAtStart) {
   EXPECT_THAT(base::str(other.message()), HasSubstr("another platform key"));
 }
 
-TEST_F(VaultTest, ARefusalIsAnAnswerAndIsRemembered) {
+TEST_F(VaultTest, DeclineIsReturnedAndStored) {
   const std::string order = new_order();
   const auto refused = tokenise(order, "4000000000000127");
   EXPECT_EQ(refused.refusal, "incorrect_cvc");
@@ -125,19 +125,19 @@ TEST_F(VaultTest, ARefusalIsAnAnswerAndIsRemembered) {
   EXPECT_EQ(sql({"SELECT count(*) AS n FROM payment.vault"})[0].int64("n"), 1);
 }
 
-TEST_F(VaultTest, TheSameEpochAgainIsTheSameCardAndContinuesItsClock) {
+TEST_F(VaultTest, RetryReturnsSameTokenAndContinuesClock) {
   const std::string order = new_order();
   causality::History caller("orchestrator-1");
   const auto first = tokenise(order, kNumber, {1, 0}, caller.send("send Tokenise"));
   EXPECT_EQ(first.clock.to_json(), "{\"orchestrator-1\":1, \"payment\":2}");
-  // The reply was lost: the retry must not reuse the counters of the lost events.
+  // Simulates a lost reply. The retry must not reuse the clock values of the lost events.
   const auto again = tokenise(order, kNumber, {1, 0}, caller.send("send Tokenise"));
   EXPECT_EQ(again.token, first.token);
   EXPECT_EQ(again.clock.to_json(), "{\"orchestrator-1\":2, \"payment\":4}");
   EXPECT_NE(tokenise(order, kNumber, {2, 0}).token, first.token);
 }
 
-TEST_F(VaultTest, ARepeatHasItsAnswerWhileTheProviderIsSilent) {
+TEST_F(VaultTest, RetrySucceedsWhileProviderIsUnavailable) {
   const std::string order = new_order();
   const std::string token = tokenise(order).token;
   SilentProvider silent;
@@ -152,7 +152,7 @@ TEST_F(VaultTest, ARepeatHasItsAnswerWhileTheProviderIsSilent) {
   EXPECT_EQ(first_call.status().code(), absl::StatusCode::kUnavailable);
 }
 
-TEST_F(VaultTest, TwoAtOnceMakeOneRow) {
+TEST_F(VaultTest, ConcurrentCallsReturnSameToken) {
   for (int round = 0; round < 20; ++round) {
     const std::string order = new_order();
     std::latch start(2);
@@ -168,7 +168,7 @@ TEST_F(VaultTest, TwoAtOnceMakeOneRow) {
   }
 }
 
-TEST_F(VaultTest, MalformedCallsAreRefusedWithoutTheValue) {
+TEST_F(VaultTest, ValidationErrorOmitsCardNumber) {
   const auto status = vault_
                           ->tokenise({.order_id = new_order(),
                                       .epoch = {1, 0},

@@ -5,13 +5,13 @@
 
 namespace bookstore::suggestions {
 
-// What suggestions know of a book: the part of the catalogue that says what it is about.
+// The catalogue fields of a book that the suggestions service uses.
 struct Book {
   std::string id;
   std::string title;
   std::vector<std::string> authors;
   std::vector<std::string> subjects;
-  std::string description;  // only where a text is embedded
+  std::string description;  // Loaded only when the book is to be embedded.
 
   friend bool operator==(const Book&, const Book&) = default;
 };

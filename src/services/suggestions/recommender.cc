@@ -9,12 +9,15 @@
 namespace bookstore::suggestions {
 namespace {
 
-// The nearest to each anchor are not exactly the best for all of them: rank() chooses.
+// Retrieves extra candidates, because each anchor's nearest neighbours are not necessarily the best
+// for all anchors combined.
 constexpr size_t kCandidatesPerSuggestion = 3;
-// Of the cart, and of what the customer bought last beside it: together Store::kAnchorsMax.
+// Maximum anchors from the cart and from the most recent purchases. They add up to
+// Store::kAnchorsMax.
 constexpr size_t kBookAnchorsMax = 10;
 constexpr size_t kHistoryAnchorsMax = 10;
-// Without a cart; the vectors of the first Store::kAnchorsMax speak, the purchases of all.
+// Maximum anchors from purchases if there is no cart. Only the first Store::kAnchorsMax are used
+// for vector search; all are used for co-purchase and author candidates.
 constexpr size_t kHistoryAloneMax = 50;
 constexpr int64_t kNotIndexedRetryMs = 5'000;
 
@@ -44,18 +47,19 @@ absl::StatusOr<std::vector<Suggestion>> Recommender::suggest(const Question& que
   postgres::Batch batch(*lease);
   const auto near_at = store_.add_near(batch, near);
   const auto purchases_at = purchases_.add_questions(
-      batch, {near.anchors, near.excluded, /*selling=*/question.books.empty()});
+      batch, {near.anchors, near.excluded, /*include_trending=*/question.books.empty()});
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(deadline));
   auto found = Store::read_near(results, near_at);
   auto by_purchases = PurchaseStore::read_found(results, purchases_at);
-  // A customer whose books have all left the shop has asked for none of them: he gets what sells.
+  // If only past purchases are missing from the catalogue, the customer gets trending books instead
+  // of an error.
   if (found.unknown && !question.books.empty()) {
     return rpc::refuse(absl::StatusCode::kNotFound, "unknown_book",
-                       "the catalogue has none of these books");
+                       "none of these books is in the catalogue");
   }
   if (found.unindexed && !found.unknown && by_purchases.empty()) {
     return rpc::refuse(absl::StatusCode::kUnavailable, "not_indexed",
-                       "these books have no vector yet", /*retryable=*/true, kNotIndexedRetryMs);
+                       "these books have no embedding yet; retry later", /*retryable=*/true, kNotIndexedRetryMs);
   }
   std::vector<Anchor> anchors;
   for (Book& book : found.anchors) {

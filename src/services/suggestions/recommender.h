@@ -13,28 +13,33 @@
 
 namespace bookstore::suggestions {
 
-// Gathers what rank() needs and asks it: the one way to suggestions, for a cart, a book's page and
-// a customer. Any thread; blocks in the database: one round trip, one more for a known customer.
+// Produces recommendations for a cart, a book's page or a customer: retrieves candidates from
+// PostgreSQL and passes them to rank(). Used by Service. Thread-safe. Blocks for one database round
+// trip, plus one if a customer id is given.
 class Recommender {
  public:
-  // The pool and the store outlive it.
+  // `pool` and `store` must outlive the recommender.
   Recommender(postgres::Pool& pool, Store& store, CoPurchaseRule co_purchase = {},
               RankingRule ranking = {})
       : pool_(pool), store_(store), purchases_(pool, co_purchase), rule_(ranking) {}
 
   struct Question {
-    std::vector<std::string> books;  // of the cart, or the one of the page; may be empty
-    std::string customer_id;         // of a judged token; empty: nothing is known of the shopper
-    // What the customer bought speaks, too; false: it is only left out.
+    std::vector<std::string> books;  // The cart, or the book whose page is shown. May be empty.
+    std::string customer_id;  // From a verified token. Empty for an anonymous shopper.
+    // If true, the customer's past purchases are used as anchors. They are always excluded from the
+    // result.
     bool by_history = false;
     size_t limit = 0;
   };
-  // What the customer has, what is asked about and what is sold out is never among them. A customer
-  // without history and without books gets the most bought ones. NOT_FOUND `unknown_book`,
-  // UNAVAILABLE `not_indexed`: see service.h.
+  // Returns up to `limit` books, best first. Excludes the query's books, the customer's past
+  // purchases and sold-out books. Returns the bestsellers if there are no anchors.
+  //
+  // Fails with NOT_FOUND `unknown_book` if none of the query's books is in the catalogue, and with
+  // the retryable UNAVAILABLE `not_indexed` if no anchor has an embedding yet and no other source
+  // has candidates.
   absl::StatusOr<std::vector<Suggestion>> suggest(const Question& question,
                                                   base::Deadline deadline);
-  // Those that can be sold now: for an answer that was kept.
+  // Returns the books that are in stock. Used to revalidate cached replies.
   absl::StatusOr<std::set<std::string>> sellable(const std::vector<std::string>& book_ids,
                                                  base::Deadline deadline) {
     return purchases_.sellable(book_ids, deadline);

@@ -13,18 +13,18 @@ namespace {
 
 namespace api = contracts::suggestions;
 
-// 200 characters of at most four bytes; the HTTP API counts them.
+// The HTTP API allows 200 characters, each of at most four bytes.
 constexpr size_t kQuestionBytesMax = 800;
-// A reader notices.
+// Searches slower than this are noticeable to shoppers and are logged.
 constexpr base::DurationMs kSlowMs = 200;
 constexpr base::DurationMs kSlowEveryMs = 5'000;
 
 absl::Status check(const api::SearchRequest& request) {
   if (request.limit() < 1 || request.limit() > VectorSearch::kNearestMax)
-    return rpc::refuse(absl::StatusCode::kInvalidArgument, "bad_limit", "limit is not 1 to 100");
+    return rpc::refuse(absl::StatusCode::kInvalidArgument, "bad_limit", "limit must be 1 to 100");
   if (request.question().empty() || request.question().size() > kQuestionBytesMax)
-    return rpc::refuse(absl::StatusCode::kInvalidArgument, "bad_question",
-                       "a question is 1 to 800 bytes");
+    return rpc::refuse(absl::StatusCode::kInvalidArgument, "bad_query",
+                       "the query must be 1 to 800 bytes long");
   return absl::OkStatus();
 }
 
@@ -45,12 +45,12 @@ SearchService::SearchService(Config config, std::vector<QuestionModel> models,
     : models_(std::move(models)),
       clock_(clock),
       vectors_(config.vectors),
-      asked_(metrics.counter("bookstore_suggestions_questions_total",
-                             "Questions asked; those not embedded had a vector kept.")),
-      encode_ms_(metrics.histogram("bookstore_suggestions_question_ms",
-                                   "Time to embed a question that was not asked before.")),
-      search_ms_(metrics.histogram("bookstore_suggestions_nearest_ms",
-                                   "Time to find the books nearest to a question.")) {
+      asked_(metrics.counter("bookstore_suggestions_search_queries_total",
+                             "Search queries, including embedding cache hits.")),
+      encode_ms_(metrics.histogram("bookstore_suggestions_query_embedding_duration_seconds",
+                                   "Time to embed a search query on a cache miss.")),
+      search_ms_(metrics.histogram("bookstore_suggestions_vector_search_duration_seconds",
+                                   "Time to find the books nearest to a search query.")) {
   BOOKSTORE_CHECK(!models_.empty());
 }
 
@@ -73,7 +73,7 @@ absl::StatusOr<SearchService::SearchReply> SearchService::search(const rpc::Serv
       const auto near,
       model->vectors->nearest(vector, filters_of(request), request.limit(), call.deadline()));
   const base::DurationMs took_ms = clock_.steady_ms() - started_ms;
-  search_ms_.observe(static_cast<double>(took_ms));
+  search_ms_.observe(static_cast<double>(took_ms) / 1'000);
   if (took_ms > kSlowMs) {
     telemetry::Throttle("search_slow", "", kSlowEveryMs)
         .log(telemetry::Level::kWarning, {{"ms", std::to_string(took_ms)},
@@ -96,7 +96,7 @@ std::vector<float> SearchService::vector_of(const QuestionModel& model,
   return vectors_.get(model.vectors->model_revision(), question, [&](const std::string& text) {
     const base::SteadyMs started_ms = clock_.steady_ms();
     auto vector = model.encode(text);
-    encode_ms_.observe(static_cast<double>(clock_.steady_ms() - started_ms));
+    encode_ms_.observe(static_cast<double>(clock_.steady_ms() - started_ms) / 1'000);
     return vector;
   });
 }

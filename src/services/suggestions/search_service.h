@@ -14,26 +14,28 @@
 
 namespace bookstore::suggestions {
 
-// A model and the vectors that were made with it.
+// A model that can serve search queries, together with its stored embeddings.
 struct QuestionModel {
-  // A question as a vector; any thread.
+  // Embeds a query. Must be thread-safe.
   std::function<std::vector<float>(const std::string&)> encode;
   const VectorSearch* vectors = nullptr;
-  // Every book has a vector of this model. Any thread; never waits.
+  // Returns true if every book has an embedding from this model. Must be thread-safe and must not
+  // block.
   std::function<bool()> complete;
 };
 
-// The method Search: a reader's question is embedded and its nearest books are found. While a new
-// model's vectors are incomplete, the question goes to an older model that is still complete, if
-// the process has one: a question is compared with vectors of its own model alone. All arguments
-// outlive the service, the service outlives the server.
+// Implements the Search RPC: embeds the query and returns the nearest books. A query is only
+// compared with embeddings from the same model. While the catalogue is being re-embedded with a new
+// model, queries use an older model that still covers every book, if one is loaded.
+//
+// Thread-safe. All arguments must outlive the service, which must outlive the server.
 class SearchService {
  public:
   struct Config {
-    // Of questions: readers page, and ask alike. 1.5 kB each.
+    // Cache of query embeddings (1.5 kB each). Paging and popular searches repeat queries.
     embedding::VectorCache::Limits vectors = {.entries_max = 10'000, .bytes_max = 24u << 20};
   };
-  // `models`: the present one first, then older ones. At least one.
+  // `models` lists the current model first, then older ones. It must not be empty.
   SearchService(Config config, std::vector<QuestionModel> models, const base::Clock& clock,
                 telemetry::Registry& metrics);
 

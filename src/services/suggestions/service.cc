@@ -15,29 +15,29 @@ namespace {
 namespace api = contracts::suggestions;
 
 constexpr uint32_t kLimitMax = 20;
-constexpr int kCartMax = 100;  // lines of a checkout
+constexpr int kCartMax = 100;  // Maximum number of lines in a checkout.
 constexpr size_t kCustomerIdMax = 64;
-constexpr size_t kKeptCartMax = 8;  // books; few carts of many are alike
+constexpr size_t kKeptCartMax = 8;  // Larger carts rarely repeat and are not cached.
 
 absl::Status check_limit(uint32_t limit) {
   if (limit >= 1 && limit <= kLimitMax) return absl::OkStatus();
-  return rpc::refuse(absl::StatusCode::kInvalidArgument, "bad_limit", "limit is not 1 to 20");
+  return rpc::refuse(absl::StatusCode::kInvalidArgument, "bad_limit", "limit must be 1 to 20");
 }
 
 absl::Status bad_book_id() {
   return rpc::refuse(absl::StatusCode::kInvalidArgument, "bad_book_id",
-                     "a book id is 1 to 64 letters, digits or _.-");
+                     "a book id must be 1 to 64 letters, digits or _.-");
 }
 
 telemetry::Counter& answers(telemetry::Registry& metrics, const char* result) {
-  return metrics.counter("bookstore_suggestions_answers_total",
-                         "Questions for suggestions, by what came of them.", {{"result", result}});
+  return metrics.counter("bookstore_suggestions_requests_total",
+                         "Recommendation requests, by result.", {{"result", result}});
 }
 
 absl::Status check_customer(const std::string& customer_id) {
   if (customer_id.size() <= kCustomerIdMax) return absl::OkStatus();
   return rpc::refuse(absl::StatusCode::kInvalidArgument, "bad_customer_id",
-                     "a customer id is at most 64 characters");
+                     "a customer id must be at most 64 characters");
 }
 
 api::Reason::Kind kind_of(Reason::Kind kind) {
@@ -87,18 +87,18 @@ Service::Service(Config config, Store& store, Recommender recommender, const bas
       clock_(clock),
       carts_({.lifetime_ms = config.order_lifetime_ms, .capacity = config.orders_max}),
       answers_({.lifetime_ms = config.answers_kept_ms, .capacity = config.answers_max}),
-      answered_(answers(metrics, "answered")),
+      answered_(answers(metrics, "ok")),
       empty_(answers(metrics, "empty")),
       failed_(answers(metrics, "failed")),
-      search_ms_(metrics.histogram("bookstore_suggestions_search_ms",
-                                   "Time of the search in the database.")) {
+      search_ms_(metrics.histogram("bookstore_suggestions_recommend_duration_seconds",
+                                   "Time to retrieve and rank recommendations on a cache miss.")) {
   telemetry::Gauge& orders =
-      metrics.gauge("bookstore_suggestions_orders", "Orders whose cart is kept for Suggest.");
+      metrics.gauge("bookstore_suggestions_orders", "Orders whose cart is held in memory for Suggest.");
   metrics.on_collect([this, &orders] { orders.set(static_cast<double>(carts_.size())); });
 }
 
 void Service::register_on(rpc::Server& server) {
-  // Init keeps ids in memory and runs where it arrives; the others wait for the database.
+  // Init only stores ids in memory, so it runs inline. The other methods block on the database.
   server.handle_async(api::kInit, [this](auto call, const InitRequest& request, auto respond) {
     respond(init(*call, request));
   });
@@ -124,7 +124,7 @@ absl::StatusOr<Service::InitReply> Service::init(const rpc::ServerCall& call,
                                                  const InitRequest& request) {
   BOOKSTORE_RETURN_IF_ERROR(rpc::check_same_order(call, request.order()));
   if (request.book_ids().empty() || request.book_ids_size() > kCartMax) {
-    return rpc::refuse(absl::StatusCode::kInvalidArgument, "bad_cart", "a cart has 1 to 100 books");
+    return rpc::refuse(absl::StatusCode::kInvalidArgument, "bad_cart", "a cart must have 1 to 100 books");
   }
   BOOKSTORE_RETURN_IF_ERROR(check_customer(request.customer_id()));
   Cart cart{.books = {}, .customer_id = request.customer_id()};
@@ -176,7 +176,8 @@ absl::StatusOr<Service::SuggestReply> Service::recommend(const rpc::ServerCall& 
                 call.deadline());
 }
 
-// A popular book is in many carts: its search is the most expensive part of a checkout.
+// Serves small anonymous carts from the cache. Popular books are in many carts, and computing
+// recommendations is the most expensive part of a checkout.
 absl::StatusOr<Service::SuggestReply> Service::answer(const Recommender::Question& question,
                                                       base::Deadline deadline) {
   if (!question.customer_id.empty() || question.books.size() > kKeptCartMax) {
@@ -191,7 +192,7 @@ absl::StatusOr<Service::SuggestReply> Service::answer(const Recommender::Questio
   }
   auto found = search(question, deadline);
   if (found.ok()) {
-    // No room is no harm: it is searched for again.
+    // A full cache is harmless: the reply is computed again next time.
     static_cast<void>(
         answers_.put(key, std::make_shared<const SuggestReply>(*found), clock_.steady_ms()));
   }
@@ -210,7 +211,7 @@ absl::StatusOr<Service::SuggestReply> Service::search(const Recommender::Questio
                                                       base::Deadline deadline) {
   const base::SteadyMs started_ms = clock_.steady_ms();
   auto found = recommender_.suggest(question, deadline);
-  search_ms_.observe(static_cast<double>(clock_.steady_ms() - started_ms));
+  search_ms_.observe(static_cast<double>(clock_.steady_ms() - started_ms) / 1'000);
   if (!found.ok()) {
     if (!absl::IsNotFound(found.status())) failed_.increment();
     return found.status();

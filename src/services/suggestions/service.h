@@ -16,24 +16,24 @@
 
 namespace bookstore::suggestions {
 
-// bookstore.suggestions.v1.Suggestions: books for an order's cart, for one book's page, for a
-// customer. Between Init and Suggest it keeps an order's cart in memory. All arguments outlive the
-// service, the service outlives the server.
+// Implements bookstore.suggestions.v1.Suggestions, except for Search (see SearchService). Keeps
+// each order's cart in memory between Init and Suggest. Thread-safe. All arguments must outlive the
+// service, which must outlive the server.
 class Service {
  public:
   struct Config {
-    base::DurationMs order_lifetime_ms = 60'000;  // longer than any checkout's deadline
-    size_t orders_max = 100'000;                  // then Init is refused
-    // What was found for the cart of a shopper nobody knows is answered again for so long, unless
-    // one of it was sold out meanwhile: a book that changed may still be shown as it was.
+    base::DurationMs order_lifetime_ms = 60'000;  // Longer than any checkout deadline.
+    size_t orders_max = 100'000;  // Init is rejected at this limit.
+    // Lifetime of cached replies for anonymous shoppers. A cached reply is not used if one of its
+    // books has sold out, but it may contain outdated book details.
     base::DurationMs answers_kept_ms = 60'000;
-    size_t answers_max = 2'000;  // of small carts; then nothing more is kept
+    size_t answers_max = 2'000;  // At this limit, new replies are not cached.
   };
   Service(Config config, Store& store, Recommender recommender, const base::Clock& clock,
           telemetry::Registry& metrics);
 
   void register_on(rpc::Server& server);
-  // The order's work is over: drops what Init brought. Any thread.
+  // Drops the cart that Init stored. Called when the order is cleaned up.
   void forget(const std::string& order_id, causality::Epoch epoch);
 
  private:

@@ -1,4 +1,4 @@
-// The service over a real socket and a real database: what an order's calls and a book's page get.
+// Tests the gRPC service over a real socket and against a real database.
 #include "suggestions/service.h"
 
 #include <gmock/gmock.h>
@@ -117,7 +117,7 @@ class SuggestionsService : public testing::Test {
   std::optional<rpc::Client> client_;
 };
 
-TEST_F(SuggestionsService, AnOrderGetsTheNearestSellableBooksWithTheirReasons) {
+TEST_F(SuggestionsService, SuggestReturnsNearestInStockBooksWithReasons) {
   ASSERT_TRUE(init("ord_1", {"dune"}).ok());
   const auto reply = suggest("ord_1");
   ASSERT_TRUE(reply.ok()) << reply.status();
@@ -130,13 +130,13 @@ TEST_F(SuggestionsService, AnOrderGetsTheNearestSellableBooksWithTheirReasons) {
   EXPECT_EQ(suggest("ord_1", 1)->suggestions_size(), 1);
 }
 
-TEST_F(SuggestionsService, AnOrderIsKnownAfterItsInitOnly) {
+TEST_F(SuggestionsService, SuggestRequiresInit) {
   EXPECT_EQ(suggest("ord_2").status().code(), absl::StatusCode::kFailedPrecondition);
   ASSERT_TRUE(init("ord_2", {"hyperion", "hyperion", "nowhere"}).ok());
   EXPECT_THAT(ids(*suggest("ord_2")), ElementsAre("dune", "walden"));
 }
 
-TEST_F(SuggestionsService, ABooksPageGetsItsNeighbours) {
+TEST_F(SuggestionsService, SimilarReturnsNearestNeighbours) {
   const auto reply = similar("walden");
   ASSERT_TRUE(reply.ok()) << reply.status();
   EXPECT_THAT(ids(*reply), ElementsAre("hyperion", "dune"));
@@ -144,7 +144,7 @@ TEST_F(SuggestionsService, ABooksPageGetsItsNeighbours) {
   EXPECT_EQ(code(similar("no such id!").status()), "bad_book_id");
 }
 
-TEST_F(SuggestionsService, LimitsAndCartsAreJudged) {
+TEST_F(SuggestionsService, RejectsInvalidLimitOrCart) {
   for (const uint32_t limit : {0u, 21u}) {
     EXPECT_EQ(code(similar("dune", limit).status()), "bad_limit");
   }
@@ -153,7 +153,7 @@ TEST_F(SuggestionsService, LimitsAndCartsAreJudged) {
   EXPECT_EQ(code(init("ord_5", {"../dune"})), "bad_book_id");
 }
 
-TEST_F(SuggestionsService, ABookWithoutAVectorIsAskedForAgainLater) {
+TEST_F(SuggestionsService, BookWithoutEmbeddingReturnsRetryableError) {
   catalogue_->put({"new", "New", {"Somebody"}, {}, ""});
   const absl::Status status = similar("new").status();
   EXPECT_EQ(status.code(), absl::StatusCode::kUnavailable);
@@ -161,7 +161,7 @@ TEST_F(SuggestionsService, ABookWithoutAVectorIsAskedForAgainLater) {
   EXPECT_TRUE(rpc::refusal_of(status)->retryable);
 }
 
-TEST_F(SuggestionsService, AQuestionFindsTheNearestBooksThatPassTheFilters) {
+TEST_F(SuggestionsService, SearchReturnsNearestBooksMatchingFilters) {
   const auto search = [&](api::SearchRequest request) {
     request.set_question("desert planets");
     request.set_limit(3);
@@ -182,7 +182,7 @@ TEST_F(SuggestionsService, AQuestionFindsTheNearestBooksThatPassTheFilters) {
   EXPECT_FALSE(search({})->complete());
 }
 
-// A clock on which everything takes long.
+// A clock that advances by 300 ms on every read.
 class SlowClock final : public base::Clock {
  public:
   base::WallMs wall_ms() const override { return 0; }
@@ -192,7 +192,7 @@ class SlowClock final : public base::Clock {
   mutable std::atomic<base::SteadyMs> now_ms_{0};
 };
 
-TEST_F(SuggestionsService, ASlowSearchIsTold) {
+TEST_F(SuggestionsService, LogsSlowSearch) {
   const telemetry::CapturedLog log;
   const SlowClock slow;
   telemetry::Registry metrics;
@@ -205,7 +205,7 @@ TEST_F(SuggestionsService, ASlowSearchIsTold) {
   search.register_on(server);
   Service service({}, *store_, Recommender(TestDatabase::shared().pool(), *store_), clock_,
                   metrics);
-  service.register_on(server);  // a server serves whole services
+  service.register_on(server);  // The server requires a handler for every method of a service.
   const auto port = server.start();
   ASSERT_TRUE(port.ok()) << port.status();
   rpc::Client client({.peer = "x", .addresses = {"127.0.0.1:" + std::to_string(*port)}}, clock_,
@@ -217,7 +217,7 @@ TEST_F(SuggestionsService, ASlowSearchIsTold) {
   EXPECT_THAT(log.of("search_slow"), ElementsAre("search_slow ms=300 mode=scan model=model.1"));
 }
 
-TEST_F(SuggestionsService, AQuestionIsJudged) {
+TEST_F(SuggestionsService, SearchRejectsInvalidQueryOrLimit) {
   for (const auto& [question, limit] : std::initializer_list<std::pair<std::string, uint32_t>>{
            {"", 5}, {std::string(801, 'a'), 5}, {"a", 0}, {"a", 101}}) {
     api::SearchRequest request;
@@ -229,7 +229,7 @@ TEST_F(SuggestionsService, AQuestionIsJudged) {
   }
 }
 
-TEST_F(SuggestionsService, TheIndexSaysHowFarItIs) {
+TEST_F(SuggestionsService, IndexStatusReportsProgress) {
   catalogue_->put({"new", "New", {"Somebody"}, {}, ""});
   const auto reply = client_->call_and_wait(api::kIndexStatus, api::IndexStatusRequest(),
                                             {.deadline = deadline()});

@@ -9,20 +9,20 @@ namespace bookstore::transaction_verification {
 namespace {
 
 constexpr LineErrors kLine1 =
-    line_errors("/line1", "The street is needed, or what an address there has instead.");
+    line_errors("/line1", "The street address, or its local equivalent, is required.");
 constexpr LineErrors kLine2 = line_errors("/line2", "");
-constexpr LineErrors kCity = line_errors("/city", "The city, town or village is needed.");
+constexpr LineErrors kCity = line_errors("/city", "The city, town or village is required.");
 constexpr LineErrors kRegion =
-    line_errors("/region", "The state or province is needed: its name or its code.");
+    line_errors("/region", "The name or code of the state or province is required.");
 
 constexpr FieldError kCountryRequired{
-    "/country", "required", "The country is needed: two letters, such as DE for Germany."};
+    "/country", "required", "A two-letter country code is required, such as DE for Germany."};
 constexpr FieldError kCountryUnknown{
     "/country", "unknown_country",
-    "Two letters of ISO 3166-1 are needed, such as DE for Germany or GB for the United Kingdom."};
+    "Use a two-letter ISO 3166-1 code, such as DE for Germany or GB for the United Kingdom."};
 constexpr FieldError kCountryWithdrawn{
     "/country", "withdrawn_country",
-    "ISO 3166-1 no longer has this code: the code of today's country is needed."};
+    "This country code is no longer in use. Use the current ISO 3166-1 code."};
 
 void check_country(std::string_view country, FieldErrors& errors) {
   if (country.empty()) return errors.push_back(kCountryRequired);
@@ -36,8 +36,9 @@ void check_country(std::string_view country, FieldErrors& errors) {
   }
 }
 
-// By one country's rule; null: a country that we do not know, of which we ask what nearly all need
-// and judge no postal code, since one error is enough.
+// Checks all fields but the country. `rule` is null for an unknown country. In that case only line
+// 1 and the city are required, as in nearly all countries, and the postal code is not checked,
+// because the country error is sufficient.
 void check_fields(const AddressRule* rule, const Address& address, FieldErrors& errors) {
   const auto needs = [rule](char field) {
     return rule != nullptr ? rule->requires_field(field) : field == 'A' || field == 'C';
@@ -57,7 +58,8 @@ FieldErrors check_address(const Address& address) {
   check_country(country.text(), errors);
   check_fields(find_address_rule(country.text()), address, errors);
   if (errors.empty()) return errors;
-  // Réunion is a country to some and a region of France to others: its own rule will do for both.
+  // A territory such as Réunion can be entered as a country or as a region of France. In the second
+  // case, the address is also accepted if it satisfies the territory's own rule.
   const AddressRule* territory = find_territory(country.text(), trimmed(address.region));
   if (territory == nullptr) return errors;
   FieldErrors by_its_own_rule;

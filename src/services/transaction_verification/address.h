@@ -6,20 +6,21 @@
 
 namespace bookstore::transaction_verification {
 
-// Where a bill or a parcel goes, as it was typed.
+// A billing or shipping address as the shopper entered it. The fields do not own their data.
 struct Address {
   std::string_view line1;
-  std::string_view line2;  // optional
+  std::string_view line2;  // Optional.
   std::string_view city;
   std::string_view region;
   std::string_view postal_code;
   std::string_view country;
 };
 
-// Every failed field, each with its first failure, in the order country, postal code, region, city,
-// lines. Empty: valid. Pointers begin at the address ("/city"): the caller knows which one it is.
-// No true address is refused: where a country's rules are unsure, it passes. Allocates nothing for
-// what is typed in ASCII.
+// Validates an address by the rules of its country. Returns the first error of each invalid field,
+// in the order country, postal code, region, city, lines; empty if the address is valid. JSON
+// pointers are relative to the address ("/city"). Where a country's rules are uncertain, the
+// address passes, to avoid rejecting real addresses. Does not allocate for ASCII input.
+// Thread-safe.
 FieldErrors check_address(const Address& address);
 
 }  // namespace bookstore::transaction_verification

@@ -37,11 +37,11 @@ Address at(std::string_view country, std::string_view postal_code, std::string_v
           .country = country};
 }
 
-// As envelopes say it.
-TEST(Address, TrueOnesPass) {
+// Addresses as they are written on envelopes.
+TEST(Address, AcceptsRealAddresses) {
   const Address addresses[] = {
       at("GB", "SW1Y 4JH", "London"),
-      // The city has the region's name, or belongs to no region.
+      // The city has the same name as the region, or belongs to no region.
       at("IT", "00186", "Roma"),
       at("CN", "100006", "Beijing"),
       at("MX", "06000", "Ciudad de México"),
@@ -55,21 +55,21 @@ TEST(Address, TrueOnesPass) {
       at("SG", "018956", ""),
       at("MO", "", ""),
       at("MC", "98000", ""),
-      // No postal codes, or none that anybody knows.
+      // Countries without postal codes, or where they are rarely used.
       at("GH", "", "Accra"),
       at("GH", "GA-183-8164", "Accra"),
       at("QA", "00000", "Doha"),
       at("JM", "n/a", "Kingston"),
       at("CO", "", "Medellín"),
       at("TR", "", "İzmir"),
-      // Longer codes than they used to be, and the old ones.
+      // Countries that lengthened their codes. Both forms are valid.
       at("PY", "110101", "Limpio"),
       at("PY", "2160", "San Lorenzo"),
       at("MM", "0501301", "Mandalay"),
       at("EG", "4272077", "Cairo"),
       at("SA", "31411 3215", "Dammam"),
       at("KZ", "Z05T2H3", "Astana"),
-      // Letters of the country before the code, and forms of writing it.
+      // Country prefixes and alternative spellings.
       at("LV", "LV-3001", "Jelgava"),
       at("LV", "3001", "Jelgava"),
       at("DE", "D-80331", "München"),
@@ -83,7 +83,7 @@ TEST(Address, TrueOnesPass) {
       at("IE", "Dublin 4", "Dublin"),
       at("IE", "F92 XY00", "Letterkenny"),
       at(" ee ", "51003", "Tartu"),
-      // Countries to some, regions to others.
+      // Territories that can be entered as a country or as a region.
       at("XK", "40000", "Mitrovica"),
       at("GU", "96910", "Hagåtña"),
       at("US", "96910", "Hagåtña", "GU"),
@@ -97,11 +97,11 @@ TEST(Address, TrueOnesPass) {
       at("DK", "100", "Tórshavn", "Færøerne"),
       at("CN", "", "", "Hong Kong"),
       at("GB", "", "Hamilton", "Bermuda"),
-      // Soldiers' post offices.
+      // Military post offices.
       at("US", "09354", "FPO", "AE"),
       at("US", "34002", "DPO", "AA"),
       at("GB", "BFPO 57", "BFPO"),
-      // Post comes over the border.
+      // Places that are served from a neighbouring region.
       at("AU", "3644", "Barooga", "NSW"),
       at("AU", "4385", "Texas", "New South Wales"),
       at("US", "42223", "Fort Campbell", "TN"),
@@ -114,7 +114,7 @@ TEST(Address, TrueOnesPass) {
   }
 }
 
-TEST(Address, ImpossibleOnesAreRefusedByTheirField) {
+TEST(Address, RejectsInvalidAddressesWithFieldPointer) {
   const std::pair<Address, std::string> addresses[] = {
       {at("DE", "8033", "München"), "/postal_code invalid"},
       {at("FR", "750011", "Paris"), "/postal_code invalid"},
@@ -139,29 +139,28 @@ TEST(Address, ImpossibleOnesAreRefusedByTheirField) {
   }
 }
 
-TEST(Address, AnEmptyFormNamesEveryFieldItNeeds) {
+TEST(Address, EmptyAddressReportsAllRequiredFields) {
   EXPECT_EQ(failures({}), (Texts{"/country required", "/city required", "/line1 required"}));
 }
 
-// The sentence says what would do.
-TEST(Address, AWrongPostalCodeIsToldWhatOneLooksLike) {
+TEST(Address, PostalCodeErrorIncludesExample) {
   const auto sentence = [](const Address& address) {
     const FieldErrors errors = check_address(address);
     return errors.size() == 1 ? std::string(errors[0].detail) : "";
   };
   EXPECT_EQ(sentence(at("US", "9410", "San Francisco", "CA")),
-            "A postal code there looks like 94105.");
+            "A postal code in this country looks like 94105.");
   EXPECT_EQ(sentence(at("EE", "", "Tartu")),
-            "The postal code is needed; there it looks like 69501.");
+            "The postal code is required. In this country it looks like 69501.");
   EXPECT_EQ(sentence(at("PE", "150", "Lima")),
-            "A postal code there looks like 15001; it can be left out.");
+            "A postal code in this country looks like 15001; it can be left out.");
 }
 
-TEST(Address, ARegionByAnotherNameProvesNothing) {
+TEST(Address, AcceptsUnknownRegionName) {
   EXPECT_EQ(failures(at("US", "10001", "New York", "Empire State")), Texts{});
 }
 
-TEST(Address, NoErrorEverCarriesAValue) {
+TEST(Address, ErrorsNeverContainInput) {
   const FieldErrors errors = check_address({.line1 = "\x01secret",
                                             .line2 = "\x01secret",
                                             .city = "\x01secret",
@@ -176,7 +175,7 @@ TEST(Address, NoErrorEverCarriesAValue) {
   }
 }
 
-TEST(Address, LinesAreShortAndWithoutControlCharacters) {
+TEST(Address, RejectsLongLinesAndControlCharacters) {
   const std::string long_line(201, 'x');
   Address address = good_address();
   address.line1 = long_line;

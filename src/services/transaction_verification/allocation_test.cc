@@ -1,4 +1,4 @@
-// A check allocates nothing: counted by an operator new of this program's own.
+// Verifies that the checks do not allocate, by counting calls to a replacement operator new.
 #include <gtest/gtest.h>
 
 #include <atomic>
@@ -37,11 +37,11 @@ size_t allocations_of(Work work) {
   return allocations - before;
 }
 
-TEST(Allocation, TheCounterCounts) {
+TEST(Allocation, CounterDetectsAllocation) {
   EXPECT_EQ(allocations_of([] { ::operator delete(::operator new(1)); }), 1u);
 }
 
-TEST(Allocation, AGoodCardAndACardThatIsWrongInEverythingAllocateNothing) {
+TEST(Allocation, CardCheckDoesNotAllocate) {
   size_t errors = 0;
   const size_t count = allocations_of([&] {
     errors += check_card({.number = "4242424242424242",
@@ -63,7 +63,7 @@ TEST(Allocation, AGoodCardAndACardThatIsWrongInEverythingAllocateNothing) {
   EXPECT_EQ(count, 0u);
 }
 
-TEST(Allocation, AGoodAddressAndAWrongOneAllocateNothing) {
+TEST(Allocation, AddressAndCustomerChecksDoNotAllocate) {
   size_t errors = 0;
   const size_t count = allocations_of([&] {
     errors += check_customer("Ada Lovelace", "ada@example.com").size();

@@ -10,43 +10,43 @@ namespace bookstore::transaction_verification {
 namespace {
 
 constexpr base::DurationMs kHourMs = 3'600'000;
-constexpr size_t kNumberDigitsMin = 12;  // Maestro's shortest
+constexpr size_t kNumberDigitsMin = 12;  // The shortest Maestro numbers.
 constexpr size_t kNumberDigitsMax = 19;  // ISO/IEC 7812-1
 constexpr int kYearsAheadMax = 20;
 constexpr size_t kHolderNameCharactersMax = 200;
-// A "name" with as many digits is a card number in the wrong field, and must not travel on.
+// A name with more digits is probably a card number in the wrong field and must not be passed on.
 constexpr int kHolderNameDigitsMax = 7;
 
-constexpr FieldError kNumberRequired{"/card/number", "required", "A card number is needed."};
+constexpr FieldError kNumberRequired{"/card/number", "required", "The card number is required."};
 constexpr FieldError kNumberNotDigits{"/card/number", "not_digits",
-                                      "A card number has digits only."};
+                                      "The card number must contain only digits."};
 constexpr FieldError kNumberUnknownBrand{"/card/number", "unknown_brand",
                                          "No payment card begins with a zero."};
 constexpr FieldError kNumberWrongLength{
     "/card/number", "wrong_length",
-    "Cards of this kind have more or fewer digits: is one missing, or typed twice?"};
+    "The card number has the wrong length. Check for a missing or repeated digit."};
 constexpr FieldError kNumberLuhn{"/card/number", "luhn_failed",
-                                 "The check digit is wrong: is a digit mistyped?"};
-constexpr FieldError kMonthOutOfRange{"/card/expiry_month", "out_of_range", "A month is 1 to 12."};
+                                 "The card number is not valid. Check for a mistyped digit."};
+constexpr FieldError kMonthOutOfRange{"/card/expiry_month", "out_of_range", "The month must be from 1 to 12."};
 constexpr FieldError kYearOutOfRange{"/card/expiry_year", "out_of_range",
-                                     "A year has four digits."};
+                                     "The year must have four digits, such as 2030."};
 constexpr FieldError kMonthExpired{"/card/expiry_month", "expired", "The card has expired."};
 constexpr FieldError kYearExpired{"/card/expiry_year", "expired", "The card has expired."};
 constexpr FieldError kYearTooFar{"/card/expiry_year", "too_far_ahead",
                                  "No card is valid for that long."};
-constexpr FieldError kCvcRequired{"/card/cvc", "required", "The security code is needed."};
+constexpr FieldError kCvcRequired{"/card/cvc", "required", "The security code is required."};
 constexpr FieldError kCvcWrongLength{"/card/cvc", "wrong_length",
-                                     "The security code has three digits, on American Express "
-                                     "cards four."};
+                                     "The security code has three digits, or four on American "
+                                     "Express cards."};
 constexpr FieldError kNameTooLong{"/card/name", "too_long", "The name is too long."};
-constexpr FieldError kNameInvalid{"/card/name", "invalid", "This is not a name on a card."};
+constexpr FieldError kNameInvalid{"/card/name", "invalid", "Enter the name as it appears on the card."};
 
 bool all_digits(std::string_view text) {
   return std::all_of(text.begin(), text.end(), [](char c) { return c >= '0' && c <= '9'; });
 }
 
-// Of a number whose brand we do not know too: networks open new ranges every month, and whether it
-// can take the card is for the payment provider to say.
+// `range` is null for an unknown brand, which may have any standard length. Card networks add IIN
+// ranges every month, so the payment provider decides whether it accepts such a card.
 bool possible_length(size_t digits, const IinRange* range) {
   if (digits < kNumberDigitsMin || digits > kNumberDigitsMax) return false;
   return range == nullptr || range->allows_length(digits);
@@ -58,7 +58,7 @@ void check_number(std::string_view number, const IinRange*& range, FieldErrors& 
   } else if (!all_digits(number)) {
     errors.push_back(kNumberNotDigits);
   } else if (number.front() == '0') {
-    errors.push_back(kNumberUnknownBrand);  // ISO/IEC 7812-1 gives zero to no card issuer
+    errors.push_back(kNumberUnknownBrand);  // ISO/IEC 7812-1 assigns 0 to no card issuer.
   } else if (range = find_iin_range(number); !possible_length(number.size(), range)) {
     errors.push_back(kNumberWrongLength);
   } else if ((range == nullptr || range->brand->luhn) && !luhn_valid(number)) {
@@ -66,7 +66,7 @@ void check_number(std::string_view number, const IinRange*& range, FieldErrors& 
   }
 }
 
-// A month as one number, so that months compare.
+// Converts a year and month to one comparable number.
 constexpr int month_index(int year, int month) {
   return year * 12 + month;
 }
@@ -81,8 +81,8 @@ void check_expiry(uint32_t month, uint32_t year, base::WallMs now_ms, FieldError
   const uint32_t full_year = year < 100 ? 2000 + year : year;
   if (full_year < 2000 || full_year > 2999) return errors.push_back(kYearOutOfRange);
   const int card_year = static_cast<int>(full_year);
-  // The earliest calendar on earth is twelve hours behind, the latest fourteen ahead. Without a
-  // month the year is judged by the one that is kindest to it.
+  // Time zones range from UTC-12 to UTC+14. If the month is invalid, the year is checked with the
+  // most favourable month. The date at UTC+14 is computed only for a card that seems too far ahead.
   const int earliest = month_index(now_ms - 12 * kHourMs);
   const int card_month = static_cast<int>(month);
   const int first_month = month_index(card_year, month_ok ? card_month : 1);
@@ -90,7 +90,7 @@ void check_expiry(uint32_t month, uint32_t year, base::WallMs now_ms, FieldError
   if (month_index(card_year, month_ok ? card_month : 12) < earliest) {
     const bool year_over = month_index(card_year, 12) < earliest;
     errors.push_back(year_over ? kYearExpired : kMonthExpired);
-  } else if (first_month > earliest + kMonthsAheadMax &&  // nearly never: spares the other calendar
+  } else if (first_month > earliest + kMonthsAheadMax &&
              first_month > month_index(now_ms + 14 * kHourMs) + kMonthsAheadMax) {
     errors.push_back(kYearTooFar);
   }
@@ -116,7 +116,7 @@ void check_holder_name(std::string_view name, FieldErrors& errors) {
 }  // namespace
 
 bool luhn_valid(std::string_view number) {
-  constexpr int kTwice[] = {0, 2, 4, 6, 8, 1, 3, 5, 7, 9};  // and its digits added
+  constexpr int kTwice[] = {0, 2, 4, 6, 8, 1, 3, 5, 7, 9};  // Digit sum of twice the index.
   int sum = 0;
   size_t i = number.size();
   for (; i >= 2; i -= 2) sum += number[i - 1] - '0' + kTwice[number[i - 2] - '0'];

@@ -33,7 +33,8 @@ constexpr Brand kNaranja{"naranja", 3, true};
 
 constexpr uint32_t k16 = lengths({16});
 constexpr uint32_t k16To19 = lengths({16, 17, 18, 19});
-// 13 digits were issued until the nineties and live on in public test numbers.
+// Visa issued 13-digit numbers until the 1990s, and some public test numbers still have that
+// length.
 constexpr uint32_t kVisaLengths = lengths({13, 16, 18, 19});
 constexpr uint32_t kAmexLengths = lengths({15});
 constexpr uint32_t kDinersLengths = lengths({14, 15, 16, 17, 18, 19});
@@ -50,7 +51,7 @@ constexpr auto kRanges = std::to_array<IinRange>({
     // clang-format on
 });
 
-constexpr size_t kPrefixDigitsMax = 8;  // of an IIN since 2022 (ISO/IEC 7812-1)
+constexpr size_t kPrefixDigitsMax = 8;  // IIN length since 2022 (ISO/IEC 7812-1).
 
 constexpr bool sorted_without_overlap() {
   for (size_t i = 0; i < kRanges.size(); ++i) {
@@ -62,13 +63,13 @@ constexpr bool sorted_without_overlap() {
   }
   return true;
 }
-static_assert(sorted_without_overlap(), "each prefix has one brand");
+static_assert(sorted_without_overlap(), "IIN ranges must be sorted and must not overlap");
 
-// The same table laid flat: a number's first eight digits lie in one interval, whose range is the
-// most specific one of all that hold it. Intervals go from one start to the next.
+// The ranges flattened into disjoint intervals of eight-digit prefixes, for binary search. An
+// interval extends to the start of the next and points to the most specific range that covers it.
 struct Interval {
   uint32_t start;
-  const IinRange* range;  // null: nobody's
+  const IinRange* range;  // Null if no range covers the interval.
 };
 
 constexpr uint32_t scaled(uint32_t prefix, int digits) {
@@ -78,7 +79,7 @@ constexpr uint32_t scaled(uint32_t prefix, int digits) {
 
 constexpr auto starts() {
   std::array<uint32_t, 2 * kRanges.size() + 1> all{};
-  size_t size = 1;  // the first starts at zero
+  size_t size = 1;  // The first interval starts at zero.
   for (const IinRange& range : kRanges) {
     all[size++] = scaled(range.from, range.digits);
     all[size++] = scaled(range.to + 1, range.digits);
@@ -88,7 +89,7 @@ constexpr auto starts() {
 }
 
 constexpr const IinRange* most_specific(uint32_t eight_digits) {
-  for (const IinRange& range : kRanges) {  // longest prefixes come first
+  for (const IinRange& range : kRanges) {  // Longest prefixes come first.
     if (scaled(range.from, range.digits) <= eight_digits &&
         eight_digits < scaled(range.to + 1, range.digits)) {
       return &range;
@@ -97,7 +98,7 @@ constexpr const IinRange* most_specific(uint32_t eight_digits) {
   return nullptr;
 }
 
-// Starts that two ranges share make empty intervals, which no search finds.
+// A boundary shared by two ranges yields an empty interval, which the search never returns.
 constexpr auto kIntervals = [] {
   constexpr auto kStarts = starts();
   std::array<Interval, kStarts.size()> intervals{};

@@ -6,30 +6,33 @@
 
 namespace bookstore::transaction_verification {
 
+// A card brand (network), identified by the issuer identification number (IIN) at the start of a
+// card number. Used by check_card(). The tables are immutable and the functions are thread-safe.
 struct Brand {
-  std::string_view name;  // "visa", as the API shows it
+  std::string_view name;  // As shown by the API, for example "visa".
   int cvc_length;
-  // UnionPay issues numbers without a check digit, so there its absence proves nothing.
+  // Whether the Luhn check applies. False for UnionPay, which issues numbers without a check digit.
   bool luhn;
 };
 
-// Numbers whose first `digits` digits lie in [from, to] are of `brand` and have one of the lengths
-// (bit n of `lengths`: n digits are possible). The longest prefix that matches wins.
+// Card numbers whose first `digits` digits are in [from, to] belong to `brand`. Bit n of `lengths`
+// is set if they can have n digits. The longest matching prefix takes precedence.
 struct IinRange {
   uint32_t from;
   uint32_t to;
-  uint8_t digits;  // of from and to, 1..8
+  uint8_t digits;  // Number of digits in `from` and `to`, 1 to 8.
   const Brand* brand;
   uint32_t lengths;
 
   bool allows_length(size_t length) const { return length < 32 && (lengths >> length & 1) != 0; }
 };
 
-// Sorted by `digits`, longest first; ranges of equal length do not overlap.
+// Returns all ranges, sorted by `digits` in descending order. Ranges with equal `digits` do not
+// overlap.
 std::span<const IinRange> iin_ranges();
 
-// Null when no brand that we know issues such numbers. Looks at the first eight characters, which
-// must be digits; a number with fewer is matched as if zeros followed. One binary search.
+// Returns the most specific range for `number` by binary search, or null if there is none. Reads
+// the first eight characters, which must be digits. A shorter number is padded with zeros.
 const IinRange* find_iin_range(std::string_view number);
 
 }  // namespace bookstore::transaction_verification

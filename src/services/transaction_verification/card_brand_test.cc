@@ -15,7 +15,7 @@ std::string_view brand_of(std::string_view number) {
   return range == nullptr ? std::string_view() : range->brand->name;
 }
 
-// Read off the table as it is written: the brands of the longest ranges that hold these digits.
+// Reference lookup by linear scan. Returns the brands of the longest ranges that match the prefix.
 std::set<std::string_view> brands_of(uint32_t prefix, int digits) {
   int longest = 0;
   std::set<std::string_view> brands;
@@ -36,14 +36,14 @@ std::string padded(uint32_t prefix, size_t digits) {
   return std::string(digits - text.size(), '0') + text;
 }
 
-// Six digits that some ranges of eight divide further.
+// Returns true if eight-digit ranges subdivide this six-digit prefix.
 bool divided(uint32_t six_digits) {
   return std::any_of(iin_ranges().begin(), iin_ranges().end(), [&](const IinRange& range) {
     return range.digits == 8 && range.from / 100 <= six_digits && six_digits <= range.to / 100;
   });
 }
 
-TEST(CardBrand, EveryPrefixOfSixDigitsHasAtMostOneBrandAndTheSearchFindsIt) {
+TEST(CardBrand, SearchMatchesLinearScanForAllSixDigitPrefixes) {
   size_t branded = 0;
   for (uint32_t prefix = 0; prefix < 1'000'000; ++prefix) {
     const std::set<std::string_view> brands = brands_of(prefix, 6);
@@ -56,7 +56,7 @@ TEST(CardBrand, EveryPrefixOfSixDigitsHasAtMostOneBrandAndTheSearchFindsIt) {
   EXPECT_GT(branded, 300'000u);
 }
 
-TEST(CardBrand, WhereEightDigitsDecideEachOfThemHasOneBrand) {
+TEST(CardBrand, SearchMatchesLinearScanForEightDigitRanges) {
   int prefixes = 0;
   for (uint32_t prefix = 0; prefix < 1'000'000; ++prefix) {
     if (!divided(prefix)) continue;
@@ -70,7 +70,7 @@ TEST(CardBrand, WhereEightDigitsDecideEachOfThemHasOneBrand) {
   EXPECT_GT(prefixes, 20);
 }
 
-TEST(CardBrand, TheLongestPrefixWins) {
+TEST(CardBrand, LongestPrefixWins) {
   EXPECT_EQ(brand_of("4011770000000000"), "visa");
   EXPECT_EQ(brand_of("4011780000000000"), "elo");
   EXPECT_EQ(brand_of("4011790000000000"), "elo");
@@ -87,12 +87,12 @@ TEST(CardBrand, TheLongestPrefixWins) {
   EXPECT_EQ(brand_of("6509240000000000"), "elo");
   EXPECT_EQ(brand_of("6583000000000000"), "discover");
   EXPECT_EQ(brand_of("6587511000000000"), "discover");
-  EXPECT_EQ(brand_of("6587510100000000"), "troy") << "of eight digits";
+  EXPECT_EQ(brand_of("6587510100000000"), "troy") << "an eight-digit range";
   EXPECT_EQ(brand_of("4029180000000000"), "naranja");
   EXPECT_EQ(brand_of("5275720000000000"), "naranja");
 }
 
-TEST(CardBrand, EdgesOfTheRangesAreInsideAndTheirNeighboursAreNot) {
+TEST(CardBrand, RangeBoundsAreInclusive) {
   EXPECT_EQ(brand_of("2220990000000000"), "");
   EXPECT_EQ(brand_of("2221000000000000"), "mastercard");
   EXPECT_EQ(brand_of("2720990000000000"), "mastercard");
@@ -105,7 +105,7 @@ TEST(CardBrand, EdgesOfTheRangesAreInsideAndTheirNeighboursAreNot) {
   EXPECT_EQ(brand_of("2205000000000000"), "");
 }
 
-TEST(CardBrand, LengthsAreThoseOfTheBrand) {
+TEST(CardBrand, AllowedLengthsMatchBrand) {
   struct Case {
     const char* number;
     std::set<size_t> lengths;

@@ -45,7 +45,7 @@ std::string with_check_digit(std::string digits) {
   return digits;
 }
 
-TEST(Luhn, CatchesEverySingleWrongDigit) {
+TEST(Luhn, DetectsEverySingleDigitError) {
   rc::check([] {
     const auto length = *rc::gen::inRange<size_t>(11, 19);
     const auto body =
@@ -61,7 +61,7 @@ TEST(Luhn, CatchesEverySingleWrongDigit) {
   });
 }
 
-TEST(Luhn, Catches88Of90SwapsOfNeighboursInEveryPlace) {
+TEST(Luhn, Detects88Of90AdjacentTranspositionsAtEveryPosition) {
   for (size_t at = 0; at + 1 < 15; ++at) {
     int caught = 0;
     for (char left = '0'; left <= '9'; ++left) {
@@ -81,18 +81,18 @@ TEST(Luhn, Catches88Of90SwapsOfNeighboursInEveryPlace) {
   }
 }
 
-TEST(Luhn, NothingIsNotValid) {
+TEST(Luhn, RejectsEmptyNumber) {
   EXPECT_FALSE(luhn_valid(""));
 }
 
-TEST(Card, AGoodOneHasNoErrorsAndABrand) {
+TEST(Card, ValidCardHasBrandAndNoErrors) {
   const CardVerdict verdict = check_card(good_card(), kNow);
   EXPECT_TRUE(verdict.errors.empty());
   EXPECT_EQ(verdict.brand, "visa");
 }
 
-// The public test numbers of the payment providers.
-TEST(Card, PublicTestNumbersAreValid) {
+// Test card numbers published by payment providers.
+TEST(Card, AcceptsPublicTestNumbers) {
   const auto numbers = std::to_array<std::string_view>({
       "4242424242424242",
       "5555555555554444",
@@ -121,8 +121,8 @@ TEST(Card, PublicTestNumbersAreValid) {
   }
 }
 
-// One number a network and length, with a check digit.
-TEST(Card, EveryLengthThatANetworkIssuesIsValid) {
+// One number with a valid check digit for each network and length.
+TEST(Card, AcceptsEveryLengthOfEachNetwork) {
   struct Case {
     const char* begins;
     size_t digits;
@@ -153,8 +153,8 @@ TEST(Card, EveryLengthThatANetworkIssuesIsValid) {
   }
 }
 
-// Networks open new ranges every month; whether a card pays is for the provider to say.
-TEST(Card, ANumberOfAnUnknownNetworkIsNotRefusedForThat) {
+// Card networks add IIN ranges every month, so the decision is left to the payment provider.
+TEST(Card, AcceptsUnknownIinWithValidCheckDigit) {
   Card card = good_card();
   for (const char* begins : {"1", "3590", "2205", "8600", "9860"}) {
     std::string body = begins;
@@ -173,13 +173,13 @@ TEST(Card, ANumberOfAnUnknownNetworkIsNotRefusedForThat) {
   }
 }
 
-TEST(Card, WhatIsNoCardNumberHasNoLastFourDigits) {
+TEST(Card, LastFourDigitsIsEmptyForMalformedNumber) {
   for (const char* text : {"", "1234", "42424242424", "4242x24242424242", "42424242424242424242"}) {
     EXPECT_EQ(last_four_digits(text), "") << text;
   }
 }
 
-TEST(Card, WrongNumbersSayWhy) {
+TEST(Card, InvalidNumberReturnsSpecificErrorCode) {
   const auto expect = [](std::string_view number, const std::string& code) {
     Card card = good_card();
     card.number = number;
@@ -192,13 +192,13 @@ TEST(Card, WrongNumbersSayWhy) {
   expect("424242424242424", "wrong_length");
   expect("42424242424242424242", "wrong_length");
   expect("4242424242424241", "luhn_failed");
-  // A well-known validator groups its pattern wrongly and accepts these two.
+  // validator.js accepts numbers like the first and third because of a misgrouped regex.
   expect("51003", "wrong_length");
   expect("99999999996", "wrong_length");
   expect("5500000000000000000000000", "wrong_length");
 }
 
-TEST(Card, TheCodeHasTheLengthOfTheBrand) {
+TEST(Card, CvcLengthMustMatchBrand) {
   for (uint32_t length = 0; length <= 6; ++length) {
     Card visa = good_card();
     visa.cvc_length = length;
@@ -211,7 +211,7 @@ TEST(Card, TheCodeHasTheLengthOfTheBrand) {
   }
 }
 
-TEST(Card, EveryFailedFieldIsNamedInTheOrderOfTheChecks) {
+TEST(Card, ReportsAllInvalidFieldsInCheckOrder) {
   const Card card{.number = "4242424242424241",
                   .expiry_month = 13,
                   .expiry_year = 2020,
@@ -222,7 +222,7 @@ TEST(Card, EveryFailedFieldIsNamedInTheOrderOfTheChecks) {
                    "/card/expiry_year expired", "/card/cvc wrong_length", "/card/name invalid"}));
 }
 
-TEST(Card, NoErrorEverCarriesAValue) {
+TEST(Card, ErrorsNeverContainInput) {
   const Card card{.number = "4242424242424241",
                   .expiry_month = 77,
                   .expiry_year = 1234,
@@ -235,8 +235,8 @@ TEST(Card, NoErrorEverCarriesAValue) {
   }
 }
 
-TEST(Expiry, ACardIsGoodUntilItsMonthHasEndedEverywhere) {
-  for (int year = 2024; year <= 2032; ++year) {  // 2024, 2028 and 2032 leap
+TEST(Expiry, CardIsValidUntilMonthEndsInAllTimeZones) {
+  for (int year = 2024; year <= 2032; ++year) {  // 2024, 2028 and 2032 are leap years.
     for (int month = 1; month <= 12; ++month) {
       Card card = good_card();
       card.expiry_year = static_cast<uint32_t>(year);
@@ -244,7 +244,7 @@ TEST(Expiry, ACardIsGoodUntilItsMonthHasEndedEverywhere) {
       const base::WallMs end_utc = month == 12 ? utc(year + 1, 1, 1) : utc(year, month + 1, 1);
       const base::WallMs end_ms = end_utc + 12 * kHourMs;
       EXPECT_EQ(failures(card, utc(year, month, 1)), Texts{});
-      EXPECT_EQ(failures(card, end_utc), Texts{}) << "over in London, not in Honolulu";
+      EXPECT_EQ(failures(card, end_utc), Texts{}) << "the month has not ended at UTC-12";
       EXPECT_EQ(failures(card, end_ms - 1), Texts{});
       const Texts expired{month == 12 ? "/card/expiry_year expired" : "/card/expiry_month expired"};
       EXPECT_EQ(failures(card, end_ms), expired) << year << "-" << month;
@@ -252,7 +252,7 @@ TEST(Expiry, ACardIsGoodUntilItsMonthHasEndedEverywhere) {
   }
 }
 
-TEST(Expiry, TheLeapDayBelongsToFebruary) {
+TEST(Expiry, FebruaryIncludesLeapDay) {
   Card card = good_card();
   card.expiry_month = 2;
   card.expiry_year = 2028;
@@ -261,7 +261,7 @@ TEST(Expiry, TheLeapDayBelongsToFebruary) {
   EXPECT_EQ(failures(card, utc(2028, 3, 1, 12)), Texts{"/card/expiry_month expired"});
 }
 
-TEST(Expiry, AtMostTwentyYearsAheadOfTheLatestCalendarOnEarth) {
+TEST(Expiry, AllowsAtMostTwentyYearsAheadOfUtcPlus14) {
   Card card = good_card();
   card.expiry_year = 2046;
   card.expiry_month = 11;
@@ -273,7 +273,7 @@ TEST(Expiry, AtMostTwentyYearsAheadOfTheLatestCalendarOnEarth) {
   EXPECT_EQ(failures(card, utc(2026, 11, 30, 10)), Texts{});
 }
 
-TEST(Expiry, TwoDigitsOfAYearMeanThisCentury) {
+TEST(Expiry, TwoDigitYearMeansThisCentury) {
   Card card = good_card();
   card.expiry_year = 30;
   EXPECT_EQ(failures(card), Texts{});
@@ -285,7 +285,7 @@ TEST(Expiry, TwoDigitsOfAYearMeanThisCentury) {
   }
 }
 
-TEST(HolderName, IsOptionalAndNeverACardNumber) {
+TEST(HolderName, IsOptionalAndRejectsCardNumbers) {
   const auto errors_of = [](std::string_view name) {
     Card card = good_card();
     card.holder_name = name;

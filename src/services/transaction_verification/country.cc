@@ -12,7 +12,7 @@ namespace {
 
 struct Territory {
   std::string_view country;
-  std::string_view names;  // separated by '|'
+  std::string_view names;  // Separated by '|'.
   std::string_view code;
 };
 
@@ -22,12 +22,12 @@ template <class Row>
 constexpr bool by_country(const Row& row, const Row& other) {
   return row.country < other.country;
 }
-static_assert(std::size(kRules) == 249 + 1, "ISO 3166-1 has so many codes, and there is Kosovo");
+static_assert(std::size(kRules) == 249 + 1, "expected 249 ISO 3166-1 codes and Kosovo");
 static_assert(std::is_sorted(std::begin(kRules), std::end(kRules), by_country<AddressRule>));
 static_assert(std::is_sorted(std::begin(kRegions), std::end(kRegions), by_country<Region>));
 
-// A sentence for each rule, written at compile time: an error is a constant, so that a check
-// allocates nothing.
+// A fixed-size error message. The messages for all rules are built at compile time, so that checks
+// do not allocate.
 struct Sentence {
   std::array<char, 100> text{};
   size_t size = 0;
@@ -45,12 +45,12 @@ constexpr auto sentences(Write write) {
   return all;
 }
 constexpr auto kMissing = sentences([](const AddressRule& rule, Sentence& sentence) {
-  sentence.add("The postal code is needed; there it looks like ");
+  sentence.add("The postal code is required. In this country it looks like ");
   sentence.add(rule.postal_example);
   sentence.add(".");
 });
 constexpr auto kWrong = sentences([](const AddressRule& rule, Sentence& sentence) {
-  sentence.add("A postal code there looks like ");
+  sentence.add("A postal code in this country looks like ");
   sentence.add(rule.postal_example);
   sentence.add(rule.requires_field('Z') ? "." : "; it can be left out.");
 });
@@ -65,12 +65,12 @@ constexpr auto kWrongErrors = errors("invalid", kWrong);
 
 size_t index_of(const AddressRule& rule) {
   const auto index = static_cast<size_t>(&rule - kRules);
-  BOOKSTORE_CHECK(index < std::size(kRules), "no rule of the table");
+  BOOKSTORE_CHECK(index < std::size(kRules), "the rule is not an element of address_rules()");
   return index;
 }
 
-// ISO 3166-3: formerly used, without those that another country has since (AI, BQ, BY, FX's parts,
-// GE, SK). "FX" was France without its overseas territories.
+// Formerly used codes (ISO 3166-3), except those that were reassigned (AI, BQ, BY, GE, SK). "FX"
+// was France without its overseas territories.
 constexpr std::string_view kWithdrawn[] = {"AN", "BU", "CS", "CT", "DD", "DY", "FQ", "FX", "HV",
                                            "JT", "MI", "NH", "NQ", "NT", "PC", "PU", "PZ", "RH",
                                            "SU", "TP", "VD", "WK", "YD", "YU", "ZR"};

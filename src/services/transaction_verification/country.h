@@ -7,52 +7,60 @@
 
 namespace bookstore::transaction_verification {
 
-// What ISO 3166-1 says of an alpha-2 code. Only kAssigned is a country here.
+// Per-country address rules, used by check_address(). The tables are immutable and the functions
+// are thread-safe.
+//
+// CountryCode is the ISO 3166-1 status of an alpha-2 code. Only kAssigned is a valid country.
 enum class CountryCode {
-  kUnknown,    // never a country's, or reserved (UK, EU)
-  kAssigned,   // officially, in capitals; and XK, Kosovo's, which the world uses without ISO
-  kWithdrawn,  // of ISO 3166-3 and not given away again: AN, CS, DD, SU, TP, YU, ZR, …
+  kUnknown,  // Never assigned, or reserved (UK, EU).
+  kAssigned,  // Officially assigned, or the widely used XK for Kosovo. Upper case only.
+  kWithdrawn,  // In ISO 3166-3 and not reassigned, such as AN, CS, DD, SU, TP, YU and ZR.
 };
 CountryCode country_code(std::string_view code);
 
-// What an address of a country needs. The tables are made by tools/make_address_tables.py, which
-// names their source.
+// The address requirements of one country. tools/make_address_tables.py generates the tables and
+// documents their source.
 struct AddressRule {
   std::string_view country;
-  std::string_view required;        // of A line1, C city, P city or region, S region, Z postal code
-  std::string_view car_sign;        // that people write before the code; mostly the country's own
-  std::string_view postal_pattern;  // postal_pattern.h; empty: there are no codes, or we know none
+  // Letters of the required fields: A line 1, C city, P city or region, S region, Z postal code.
+  std::string_view required;
+  // International vehicle code, an optional prefix of the postal code ("D-").
+  std::string_view car_sign;
+  // See postal_pattern.h. Empty if the country has no known postal code format.
+  std::string_view postal_pattern;
   std::string_view postal_example;
 
   constexpr bool requires_field(char field) const {
     return required.find(field) != std::string_view::npos;
   }
 };
-// Every country has one; null for anything else.
+// Returns the rule of an assigned country code, or null for any other input.
 const AddressRule* find_address_rule(std::string_view country);
 std::span<const AddressRule> address_rules();
 
-// The errors of "/postal_code" that show what a code of that country looks like. `rule` is one of
-// address_rules().
+// Return the "/postal_code" errors for a missing and an invalid code. Their messages include an
+// example for the country. `rule` must be an element of address_rules().
 const FieldError& postal_code_missing(const AddressRule& rule);
 const FieldError& postal_code_wrong(const AddressRule& rule);
 
-// A region (state, province) whose postal codes begin in known ways.
+// A state or province with known postal code prefixes.
 struct Region {
   std::string_view country;
-  std::string_view names;            // that people write, separated by '|'; its code first
-  std::string_view postal_prefixes;  // a pattern that its codes begin with
-  std::string_view neighbours;       // codes, separated by '|': post comes over borders
+  std::string_view names;  // The region's code, then its names, separated by '|'.
+  std::string_view postal_prefixes;  // Pattern for the start of its postal codes.
+  // Codes of adjacent regions, which may serve border towns, separated by '|'.
+  std::string_view neighbours;
 };
-// Null where the country's regions are not listed or none has this name (ASCII case is ignored).
+// Returns the region with this name or code, ignoring ASCII case. Returns null if there is none or
+// the country's regions are not listed.
 const Region* find_region(std::string_view country, std::string_view name);
 std::span<const Region> regions();
-// False only if the code belongs to a region that is neither this one nor next to it. A region that
-// is not listed proves nothing: people write it in many ways.
+// Returns false only if the postal code belongs to a region that is neither the named one nor
+// adjacent to it. Returns true for an unknown region name, because spellings vary.
 bool may_be_in_region(std::string_view country, std::string_view name, std::string_view code);
 
-// The rule of a territory with a country code of its own that is written as a region of `country`
-// (Puerto Rico, Åland, Hong Kong); null for any other region.
+// Returns the rule of a territory that has its own country code but was entered as a region of
+// `country` (Puerto Rico, Åland, Hong Kong). Returns null for any other region.
 const AddressRule* find_territory(std::string_view country, std::string_view region);
 
 }  // namespace bookstore::transaction_verification

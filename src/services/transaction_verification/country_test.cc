@@ -8,14 +8,14 @@
 namespace bookstore::transaction_verification {
 namespace {
 
-TEST(Country, ThereAre249AndKosovoWithdrawnOrReservedCodesAreNone) {
+TEST(Country, ClassifiesAssignedWithdrawnAndUnknownCodes) {
   std::map<CountryCode, int> count;
   for (char first = 'A'; first <= 'Z'; ++first) {
     for (char second = 'A'; second <= 'Z'; ++second) {
       ++count[country_code(std::string{first, second})];
     }
   }
-  EXPECT_EQ(count[CountryCode::kAssigned], 249 + 1) << "and Kosovo";
+  EXPECT_EQ(count[CountryCode::kAssigned], 249 + 1) << "ISO 3166-1 and Kosovo";
   EXPECT_EQ(count[CountryCode::kWithdrawn], 25);
   for (const char* code : {"AD", "DE", "GB", "US", "XK", "ZW"}) {
     EXPECT_EQ(country_code(code), CountryCode::kAssigned) << code;
@@ -27,7 +27,7 @@ TEST(Country, ThereAre249AndKosovoWithdrawnOrReservedCodesAreNone) {
   EXPECT_EQ(country_code("YU"), CountryCode::kWithdrawn);
 }
 
-TEST(Region, IsFoundByEveryNameThatPeopleWrite) {
+TEST(Region, IsFoundByCodeOrName) {
   const Region* california = find_region("US", "CA");
   ASSERT_NE(california, nullptr);
   EXPECT_EQ(find_region("US", "california"), california);
@@ -39,18 +39,17 @@ TEST(Region, IsFoundByEveryNameThatPeopleWrite) {
   EXPECT_EQ(find_region("", "CA"), nullptr);
 }
 
-TEST(Region, OnlyACodeFromFarAwayIsNotItsOwn) {
+TEST(Region, RejectsOnlyPostalCodesOfNonAdjacentRegions) {
   EXPECT_TRUE(may_be_in_region("US", "OR", "97201"));
-  EXPECT_TRUE(may_be_in_region("US", "OR", "83672")) << "Idaho is next door";
-  EXPECT_FALSE(may_be_in_region("US", "OR", "60601")) << "Chicago is not";
+  EXPECT_TRUE(may_be_in_region("US", "OR", "83672")) << "Idaho is adjacent";
+  EXPECT_FALSE(may_be_in_region("US", "OR", "60601")) << "Illinois is not adjacent";
   EXPECT_TRUE(may_be_in_region("US", "Cascadia", "60601"));
   EXPECT_TRUE(may_be_in_region("AU", "WA", "0872"));
   EXPECT_FALSE(may_be_in_region("AU", "WA", "3000"));
-  EXPECT_TRUE(may_be_in_region("IT", "RM", "20121")) << "nobody needs a region there";
+  EXPECT_TRUE(may_be_in_region("IT", "RM", "20121")) << "Italy's regions are not listed";
 }
 
-// Whoever borders a region is bordered by it.
-TEST(Region, NeighboursKnowEachOther) {
+TEST(Region, AdjacencyIsSymmetric) {
   const auto key = [](const Region& region) {
     return std::string(region.names.substr(0, region.names.find('|')));
   };
@@ -66,7 +65,7 @@ TEST(Region, NeighboursKnowEachOther) {
   }
 }
 
-TEST(Territory, IsFoundAsARegionOfItsCountry) {
+TEST(Territory, IsFoundAsRegionOfParentCountry) {
   ASSERT_NE(find_territory("FR", "Réunion"), nullptr);
   EXPECT_EQ(find_territory("FR", "Réunion")->country, "RE");
   EXPECT_EQ(find_territory("US", "pr")->country, "PR");

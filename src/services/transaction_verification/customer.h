@@ -6,11 +6,13 @@
 
 namespace bookstore::transaction_verification {
 
-// Who buys: "/customer/name" and "/customer/email", in this order. Empty: valid. Allocates nothing.
+// Validates the customer of a checkout. Returns the errors of "/customer/name" and
+// "/customer/email", in that order; empty if both are valid. Does not allocate. Thread-safe.
 FieldErrors check_customer(std::string_view name, std::string_view email);
 
-// The shape that mail servers agree on: local@domain of RFC 5321's lengths, a domain of at least
-// two labels whose last is no number, no quoting. Letters beyond ASCII are welcome (RFC 6531).
+// Returns true if `email` has a syntax that mail servers generally accept: local@domain within the
+// length limits of RFC 5321, without quoting, and with at least two domain labels, the last of
+// which is not numeric. Non-ASCII characters are allowed (RFC 6531).
 bool plausible_email(std::string_view email);
 
 }  // namespace bookstore::transaction_verification

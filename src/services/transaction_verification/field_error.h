@@ -8,9 +8,9 @@
 
 namespace bookstore::transaction_verification {
 
-// One wrong field of POST /v1/checkout. `pointer` is an RFC 6901 pointer into that body, or into
-// one address of it; `code` is stable; neither they nor `detail` ever carry the value: all three
-// are constants of ours.
+// A validation error for one field of POST /v1/checkout. `pointer` is an RFC 6901 JSON pointer into
+// the request body or into one of its addresses, `code` is stable, and `detail` is a message for
+// the shopper. All three are static strings and never contain the input.
 struct FieldError {
   std::string_view pointer;
   std::string_view code;
@@ -19,18 +19,19 @@ struct FieldError {
   friend bool operator==(const FieldError&, const FieldError&) = default;
 };
 
-// The failed fields of one check, in the order of the checks. Lives where it is made: a check
-// allocates nothing.
+// The errors of one check, in the order in which they were found. Stores pointers to static
+// FieldError constants in an inline array, so it does not allocate. Not thread-safe.
 class FieldErrors {
  public:
-  // One error a field, and no check looks at more fields than an address with its customer has.
+  // A field has at most one error, and no check has more fields than an address plus a customer.
   static constexpr size_t kMax = 12;
 
   void push_back(const FieldError& error) {
-    BOOKSTORE_CHECK(size_ < kMax, "more failed fields than there are fields");
+    BOOKSTORE_CHECK(size_ < kMax, "too many field errors for FieldErrors::kMax");
     errors_[size_++] = &error;
   }
-  void push_back(FieldError&&) = delete;  // only constants live long enough
+  // Only the address is stored, so a temporary would dangle.
+  void push_back(FieldError&&) = delete;
   size_t size() const { return size_; }
   bool empty() const { return size_ == 0; }
   const FieldError& operator[](size_t at) const { return *errors_[at]; }
@@ -52,7 +53,7 @@ class FieldErrors {
   Iterator end() const { return Iterator(errors_.data() + size_); }
 
  private:
-  std::array<const FieldError*, kMax> errors_;  // the first size_, each a constant
+  std::array<const FieldError*, kMax> errors_;  // The first size_ entries are valid.
   size_t size_ = 0;
 };
 

@@ -1,10 +1,11 @@
-// First digits of card numbers: from, to, how many digits they have, brand, lengths of its numbers.
-// Facts published by the schemes, as braintree/credit-card-type 10.3.0 (MIT) has them, with the
-// lengths of card_brand.cc. Longest prefixes first, each length in order. Overlaps of one brand with
-// itself are merged; Maestro's ranges are cut where those of others lie inside; 650923 lies in
-// Elo's 650901-650978 and is Troy's, whose list names it alone. RuPay's ranges are those that Indian
-// gateways publish; UnionPay's whole 62 and Verve's 650002-650027 are in Wikipedia's "Payment card
-// number".
+// IIN ranges. Columns: from, to, number of prefix digits, brand, valid card number lengths. Sorted
+// by prefix length in descending order, then by value.
+//
+// The ranges are those published by the card schemes, as listed in braintree/credit-card-type
+// 10.3.0 (MIT), with the lengths of card_brand.cc. Overlapping ranges of one brand are merged, and
+// Maestro's are split around those of other brands. 650923 is within Elo's 650901-650978 but is
+// assigned to Troy, which lists it individually. RuPay's ranges come from Indian payment gateways.
+// UnionPay's 62 and Verve's 650002-650027 come from Wikipedia's "Payment card number".
     {63737423, 63737423, 8, &kHiper, k16},
     {63743358, 63743358, 8, &kHiper, k16},
     {65083700, 65083704, 8, &kTroy, k16},

@@ -10,7 +10,7 @@ namespace bookstore::transaction_verification {
 
 inline constexpr size_t kLineCharactersMax = 200;
 
-// The three ways in which a line of text can be wrong.
+// The possible errors of a single-line text field, such as a name or an address line.
 struct LineErrors {
   FieldError required;
   FieldError too_long;
@@ -22,6 +22,7 @@ constexpr LineErrors line_errors(std::string_view pointer, std::string_view need
           {pointer, "invalid", "Control characters are not allowed."}};
 }
 
+// Appends at most one of `field_errors` to `errors`. A text of only spaces counts as missing.
 inline void check_line(const LineErrors& wrong, std::string_view text, bool required,
                        FieldErrors& errors) {
   if (blank(text)) {

@@ -10,14 +10,14 @@ namespace bookstore::transaction_verification {
 namespace {
 
 constexpr std::string_view kPostalMark = "〒";
-// "C.P. 06000": Spanish, French and Portuguese for a postal code.
+// "C.P." abbreviates "postal code" in Spanish, French and Portuguese, as in "C.P. 06000".
 constexpr std::string_view kPostalCodeInRomance = "CP";
 
 constexpr FieldError kNoCodeHere{"/postal_code", "invalid",
-                                 "Nobody needs a postal code there: leave it out."};
+                                 "This country does not need a postal code. Leave it empty."};
 constexpr FieldError kOtherRegion{
     "/postal_code", "not_in_region",
-    "This postal code is far from that state or province: one of the two is mistyped."};
+    "This postal code does not match the state or province. Check both."};
 
 bool is_ascii(std::string_view text) {
   return std::all_of(text.begin(), text.end(), [](char c) { return (c & 0x80) == 0; });

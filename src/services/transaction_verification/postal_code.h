@@ -9,8 +9,9 @@
 
 namespace bookstore::transaction_verification {
 
-// What a code says however it is typed: its letters, in capitals, and digits. Blanks, hyphens and
-// dots are left out, and so is Japan's 〒; full-width digits are digits. "?" for what is no code.
+// A postal code or country code normalised to upper-case ASCII letters and digits, for matching
+// against the address tables. Removes spaces, hyphens, dots and the Japanese postal mark 〒, and
+// converts full-width characters. The text is "?" if the input has other characters or is too long.
 class PlainCode {
  public:
   explicit PlainCode(std::string_view typed);
@@ -23,10 +24,12 @@ class PlainCode {
   size_t size_ = 0;
 };
 
-// With or without the letters of its country before it ("LV-", "D-").
+// Returns true if a normalised code matches the country's pattern, with or without a country prefix
+// ("LV-", "D-").
 bool is_postal_code_of(const AddressRule& rule, std::string_view plain_code);
 
-// At most one error. Zeros alone mean that there is no code: people type them where a form insists.
+// Validates a postal code and appends at most one error. A code of only zeros counts as missing,
+// because shoppers enter zeros in forms that require a value.
 void check_postal_code(const AddressRule& rule, std::string_view typed, std::string_view region,
                        FieldErrors& errors);
 

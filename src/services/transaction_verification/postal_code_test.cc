@@ -25,13 +25,13 @@ bool is_separator(char c) {
   return c == ' ' || c == '-';
 }
 
-// Letters and digits of a code: separators may be left out.
+// Returns the length of a code without its separators, which are optional.
 size_t symbols(std::string_view code) {
   return static_cast<size_t>(
       std::count_if(code.begin(), code.end(), [](char c) { return !is_separator(c); }));
 }
 
-TEST(PostalCode, EveryExampleOfEveryTerritoryIsAccepted) {
+TEST(PostalCode, AcceptsAllExamplesOfAllTerritories) {
   std::set<std::string_view> territories;
   for (const Example& example : kExamples) {
     territories.insert(example.country);
@@ -40,10 +40,10 @@ TEST(PostalCode, EveryExampleOfEveryTerritoryIsAccepted) {
   EXPECT_GE(territories.size(), 170u);
   size_t ruled = 0;
   for (const AddressRule& rule : address_rules()) ruled += rule.postal_pattern.empty() ? 0 : 1;
-  EXPECT_EQ(ruled, territories.size()) << "a pattern without an example is not tested";
+  EXPECT_EQ(ruled, territories.size()) << "every pattern needs an example";
 }
 
-// Territories whose codes have more than one length, and the lengths that are theirs.
+// The valid code lengths of the territories that have more than one.
 const std::map<std::string_view, std::set<size_t>> kSeveralLengths = {
     {"MN", {5, 6}},       {"AM", {4, 6}},    {"AI", {4, 6}},    {"AR", {4, 5, 7, 8}},
     {"AS", {5, 9}},       {"AX", {5, 7}},    {"AZ", {4, 6}},    {"BH", {3, 4}},
@@ -63,9 +63,9 @@ std::set<size_t> lengths_of(const Example& example) {
   return several == kSeveralLengths.end() ? std::set{symbols(example.code)} : several->second;
 }
 
-// One symbol left out or written twice, anywhere: refused, unless it has another length that the
-// territory has, and then refused almost always.
-TEST(PostalCode, AMutantOfTheWrongLengthIsRefused) {
+// Deletes or doubles each character in turn. A mutated code may be accepted only if its length is
+// also valid in that territory, and at least 95% must be rejected.
+TEST(PostalCode, RejectsMutatedCodesOfWrongLength) {
   int mutants = 0;
   int refused = 0;
   for (const Example& example : kExamples) {
@@ -82,7 +82,7 @@ TEST(PostalCode, AMutantOfTheWrongLengthIsRefused) {
         refused += accepted ? 0 : 1;
         if (accepted) {
           EXPECT_TRUE(lengths_of(example).contains(symbols(mutant)))
-              << example.country << " accepts " << mutant << " made of " << code;
+              << example.country << " accepts " << mutant << " mutated from " << code;
         }
       }
     }
@@ -91,7 +91,7 @@ TEST(PostalCode, AMutantOfTheWrongLengthIsRefused) {
   EXPECT_GE(refused * 100, mutants * 95) << refused << " of " << mutants;
 }
 
-TEST(PostalCode, HoweverItIsTypedItSaysTheSame) {
+TEST(PostalCode, NormalisesSeparatorsCaseAndWidth) {
   for (const char* code :
        {"lv - 1050", "LV-1050", "lv1050", " LV 1050 ", "ＬＶ‐１０５０", "L.V.1050"}) {
     EXPECT_EQ(PlainCode(code).text(), "LV1050") << code;
@@ -103,16 +103,16 @@ TEST(PostalCode, HoweverItIsTypedItSaysTheSame) {
   }
 }
 
-TEST(PostalCode, TheLettersOfTheCountryAreOptional) {
+TEST(PostalCode, CountryPrefixIsOptional) {
   for (const char* code : {"1050", "LV-1050", "CP 1050"}) EXPECT_TRUE(accepts("LV", code)) << code;
   EXPECT_TRUE(accepts("DE", "D-60325"));
   EXPECT_TRUE(accepts("DE", "DE-60325"));
-  EXPECT_FALSE(accepts("DE", "A-60325")) << "Austria's";
+  EXPECT_FALSE(accepts("DE", "A-60325")) << "A is the prefix of Austria";
   EXPECT_FALSE(accepts("DE", "DD-60325"));
   EXPECT_TRUE(accepts("KY", "KY1-1001"));
 }
 
-TEST(PostalCode, LettersThatNoCodeOfTheCountryHasAreRefused) {
+TEST(PostalCode, RejectsLettersNotUsedByCountry) {
   EXPECT_FALSE(accepts("CA", "D3Z 2Y7"));
   EXPECT_FALSE(accepts("CA", "W3Z 2Y7"));
   EXPECT_FALSE(accepts("CA", "H3Z 2O7"));

@@ -7,7 +7,7 @@
 namespace bookstore::transaction_verification {
 namespace {
 
-// Bit n: the first n characters of the value are matched.
+// Bit n is set if the first n characters of the value can be matched.
 using Positions = uint32_t;
 static_assert(kPostalCodeBytesMax < 32);
 
@@ -15,14 +15,14 @@ class Matcher {
  public:
   Matcher(std::string_view pattern, std::string_view value) : pattern_(pattern), value_(value) {}
 
-  // Where the whole pattern can end.
+  // Returns the positions in the value at which the pattern can end.
   Positions run() { return alternatives(1); }
 
  private:
   bool at_end() const { return at_ == pattern_.size(); }
   char peek() const { return pattern_[at_]; }
 
-  // Up to the end of the pattern or an unmatched ')'.
+  // Consumes the pattern up to its end or an unmatched ')'.
   Positions alternatives(Positions from) {
     Positions all = sequence(from);
     while (!at_end() && peek() == '|') {
@@ -59,7 +59,7 @@ class Matcher {
       }
       case '(': {
         const Positions inside = alternatives(from);
-        ++at_;  // the ')'
+        ++at_;  // Skips the ')'.
         return inside;
       }
       default:
@@ -67,7 +67,7 @@ class Matcher {
     }
   }
 
-  // Characters and ranges.
+  // `set` consists of single characters and ranges.
   static bool in_set(std::string_view set, char c) {
     for (size_t i = 0; i < set.size(); ++i) {
       if (i + 2 < set.size() && set[i + 1] == '-') {
@@ -92,7 +92,7 @@ class Matcher {
 
   const std::string_view pattern_;
   const std::string_view value_;
-  size_t at_ = 0;  // of the pattern
+  size_t at_ = 0;  // Current offset in the pattern.
 };
 
 }  // namespace

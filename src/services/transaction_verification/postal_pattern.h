@@ -2,21 +2,25 @@
 
 #include <string_view>
 
-// The pattern language of the address tables:
-//   d digit · l letter · c letter or digit
-//   [ADX0-9] one of these · (AB|C) one of these patterns · X? the element X or nothing
-//   any other character stands for itself; alternatives at the top are separated by '|'.
-// Values are plain codes (postal_code.h): no blanks or hyphens. Letters may be small. Patterns come
-// from our tables alone; values are short (longer ones than kPostalCodeBytesMax match nothing), and
-// the cost is at most the pattern's length times the value's: all ways through a pattern are walked
-// at once, nothing is tried twice.
+// Matcher for the postal code patterns of the address tables. Syntax:
+//   d, l, c    a digit, a letter, or either
+//   [ADX0-9]   one character of the set
+//   (AB|C)     one of the alternatives; '|' also works at the top level
+//   X?         the element X, or nothing
+// Any other character matches itself. Values are normalised codes (postal_code.h) and are matched
+// case-insensitively. Values longer than kPostalCodeBytesMax never match. Patterns must be
+// well-formed and come only from our tables.
+//
+// The matcher advances a set of positions without backtracking, so it takes O(pattern length ×
+// value length) time. Thread-safe.
 namespace bookstore::transaction_verification {
 
 inline constexpr size_t kPostalCodeBytesMax = 16;
 
+// Returns true if the whole of `value` matches.
 bool matches_postal_pattern(std::string_view pattern, std::string_view value);
 
-// The value's beginning matches.
+// Returns true if a prefix of `value` matches.
 bool begins_with_postal_pattern(std::string_view pattern, std::string_view value);
 
 }  // namespace bookstore::transaction_verification

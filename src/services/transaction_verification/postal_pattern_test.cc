@@ -10,7 +10,7 @@
 namespace bookstore::transaction_verification {
 namespace {
 
-TEST(PostalPattern, ClassesStandForTheirCharacters) {
+TEST(PostalPattern, MatchesCharacterClassesAndSets) {
   EXPECT_TRUE(matches_postal_pattern("dlc", "1a2"));
   EXPECT_TRUE(matches_postal_pattern("dlc", "1Ab"));
   EXPECT_FALSE(matches_postal_pattern("dlc", "a12"));
@@ -20,23 +20,23 @@ TEST(PostalPattern, ClassesStandForTheirCharacters) {
   EXPECT_FALSE(matches_postal_pattern("AD[1-7X]0", "AD80"));
 }
 
-TEST(PostalPattern, GroupsAndOptionsAreWalkedTogether) {
+TEST(PostalPattern, MatchesGroupsAndOptionalElements) {
   for (const std::string_view value : {"1234", "123456", "12345"}) {
     EXPECT_TRUE(matches_postal_pattern("dddd(dd?)?", value)) << value;
   }
   EXPECT_FALSE(matches_postal_pattern("dddd(dd?)?", "1234567"));
-  EXPECT_TRUE(matches_postal_pattern("(A|AB)(BC|C)", "ABC")) << "two ways";
+  EXPECT_TRUE(matches_postal_pattern("(A|AB)(BC|C)", "ABC")) << "an ambiguous match";
   EXPECT_TRUE(matches_postal_pattern("GIR0AA|X", "gir0aa"));
   EXPECT_TRUE(matches_postal_pattern("GIR0AA|X", "x"));
 }
 
-TEST(PostalPattern, ABeginningIsEnoughForAPrefix) {
+TEST(PostalPattern, MatchesPrefixOfValue) {
   EXPECT_TRUE(begins_with_postal_pattern("9[0-5]|96[01]", "96105"));
   EXPECT_FALSE(begins_with_postal_pattern("9[0-5]|96[01]", "96205"));
   EXPECT_FALSE(begins_with_postal_pattern("9[0-5]", "9"));
 }
 
-TEST(PostalPattern, WhateverTheValueNoPatternOfOursFails) {
+TEST(PostalPattern, FullMatchImpliesPrefixMatchForArbitraryInput) {
   rc::check([] {
     const auto value = *rc::gen::container<std::string>(rc::gen::arbitrary<char>());
     for (const AddressRule& rule : address_rules()) {

@@ -15,7 +15,8 @@ namespace {
 namespace common = contracts::common;
 namespace verification = contracts::verification;
 
-// `where` stands before each pointer: the errors of an address do not know whose it is.
+// Copies errors into the reply and prepends `prefix` to each pointer, because the pointers of
+// address errors are relative to the address.
 void add_errors(std::string_view where, const FieldErrors& errors,
                 verification::CheckReply& reply) {
   for (const FieldError& error : errors) {
@@ -35,7 +36,7 @@ FieldErrors check_address(const common::Address& address) {
                                                   .country = address.country()});
 }
 
-// The number leaves memory with the call that brought it.
+// Overwrites the card number, so that this copy does not outlive the call.
 void wipe(std::string& secret) {
   explicit_bzero(secret.data(), secret.size());
   secret.clear();
@@ -43,7 +44,7 @@ void wipe(std::string& secret) {
 
 telemetry::Counter& checks(telemetry::Registry& metrics, const char* check, const char* result) {
   return metrics.counter("bookstore_verification_checks_total",
-                         "Checks answered, by what was checked and the verdict.",
+                         "Completed checks, by check type and result.",
                          {{"check", check}, {"result", result}});
 }
 
@@ -53,16 +54,16 @@ Service::Service(Config config, const base::Clock& clock, telemetry::Registry& m
     : clock_(clock),
       orders_({.lifetime_ms = config.order_lifetime_ms, .capacity = config.orders_max}),
       billing_valid_(checks(metrics, "billing", "valid")),
-      billing_refused_(checks(metrics, "billing", "refused")),
+      billing_refused_(checks(metrics, "billing", "rejected")),
       card_valid_(checks(metrics, "card", "valid")),
-      card_refused_(checks(metrics, "card", "refused")) {
+      card_refused_(checks(metrics, "card", "rejected")) {
   telemetry::Gauge& orders =
-      metrics.gauge("bookstore_verification_orders", "Orders whose data is kept for their checks.");
+      metrics.gauge("bookstore_verification_orders", "Orders held in memory for verification.");
   metrics.on_collect([this, &orders] { orders.set(static_cast<double>(orders_.size())); });
 }
 
-// Nothing here waits, so the calls run where they arrive; by value, so that what is secret can be
-// wiped and what is kept is moved.
+// The handlers never block, so they run on the thread that receives the call. They take requests by
+// value, so that the card number can be wiped and the order data can be moved.
 void Service::register_on(rpc::Server& server) {
   server.handle_async(verification::kInit, [this](auto call, InitRequest request, auto respond) {
     respond(init(*call, std::move(request)));

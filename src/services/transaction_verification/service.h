@@ -15,18 +15,19 @@
 
 namespace bookstore::transaction_verification {
 
-// The rules behind gRPC. Between Init and the checks it keeps an order's customer and address in
-// memory; never a card. `clock` and `metrics` outlive the service, the service the server.
+// The TransactionVerification gRPC service. Keeps an order's customer and addresses in memory
+// between Init and the checks, and never stores a card. `clock` and `metrics` must outlive the
+// service, and the service must outlive the server. Thread-safe.
 class Service {
  public:
   struct Config {
-    base::DurationMs order_lifetime_ms = 60'000;  // longer than any checkout's deadline
-    size_t orders_max = 100'000;                  // then Init is refused
+    base::DurationMs order_lifetime_ms = 60'000;  // Longer than any checkout deadline.
+    size_t orders_max = 100'000;  // Init is rejected beyond this limit.
   };
   Service(Config config, const base::Clock& clock, telemetry::Registry& metrics);
 
   void register_on(rpc::Server& server);
-  // The order's work is over: drops what Init brought. Any thread.
+  // Drops the data that Init stored for an order. Called by checkout cleanup.
   void forget(const std::string& order_id, causality::Epoch epoch);
 
  private:

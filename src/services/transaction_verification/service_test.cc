@@ -1,4 +1,4 @@
-// The service over a real socket: what an order's calls answer, and what it remembers.
+// Tests the service over a real socket.
 #include "transaction_verification/service.h"
 
 #include <gtest/gtest.h>
@@ -85,7 +85,7 @@ class ServiceTest : public ::testing::Test {
   std::unique_ptr<rpc::Client> client_;
 };
 
-TEST_F(ServiceTest, AGoodOrderPassesBothChecks) {
+TEST_F(ServiceTest, ValidOrderPassesBothChecks) {
   ASSERT_TRUE(init("ord_1").ok());
   const auto billing = check_billing("ord_1");
   ASSERT_TRUE(billing.ok()) << billing.status();
@@ -94,10 +94,10 @@ TEST_F(ServiceTest, AGoodOrderPassesBothChecks) {
   ASSERT_TRUE(card.ok()) << card.status();
   EXPECT_EQ(card->errors_size(), 0);
   EXPECT_EQ(card->card_brand(), "visa");
-  EXPECT_EQ(recorder_->clock().at("verification"), 6u) << "three arrivals and three answers";
+  EXPECT_EQ(recorder_->clock().at("verification"), 6u) << "three requests and three responses";
 }
 
-TEST_F(ServiceTest, RefusedFieldsAreAnAnswerWithPointersAndNeverTheValue) {
+TEST_F(ServiceTest, InvalidFieldsAreReturnedWithPointersAndWithoutValues) {
   ASSERT_TRUE(init("ord_1", "UK").ok());
   const auto billing = check_billing("ord_1");
   ASSERT_TRUE(billing.ok()) << billing.status();
@@ -112,7 +112,7 @@ TEST_F(ServiceTest, RefusedFieldsAreAnAnswerWithPointersAndNeverTheValue) {
   EXPECT_EQ(card->SerializeAsString().find("4242"), std::string::npos);
 }
 
-TEST_F(ServiceTest, AGiftsAddressHasErrorsOfItsOwn) {
+TEST_F(ServiceTest, ShippingAddressErrorsHaveOwnPointer) {
   ASSERT_TRUE(init("ord_1", "DE", "10119").ok());
   EXPECT_EQ(check_billing("ord_1")->errors_size(), 0);
   ASSERT_TRUE(init("ord_2", "DE", "1011").ok());
@@ -122,13 +122,13 @@ TEST_F(ServiceTest, AGiftsAddressHasErrorsOfItsOwn) {
   EXPECT_EQ(reply->errors(0).pointer(), "/shipping_address/postal_code");
 }
 
-TEST_F(ServiceTest, AnOrderThatWasNeverInitialisedIsUnknown) {
+TEST_F(ServiceTest, UninitialisedOrderIsUnknown) {
   EXPECT_EQ(check_billing("ord_9").status().code(), absl::StatusCode::kFailedPrecondition);
   EXPECT_EQ(check_card("ord_9", "4242424242424242").status().code(),
             absl::StatusCode::kFailedPrecondition);
 }
 
-TEST_F(ServiceTest, AnOrderIsForgottenAfterItsLifetime) {
+TEST_F(ServiceTest, OrderExpiresAfterLifetime) {
   ASSERT_TRUE(init("ord_1").ok());
   clock_.advance(59'999);
   EXPECT_TRUE(check_billing("ord_1").ok());
@@ -136,7 +136,7 @@ TEST_F(ServiceTest, AnOrderIsForgottenAfterItsLifetime) {
   EXPECT_EQ(check_billing("ord_1").status().code(), absl::StatusCode::kFailedPrecondition);
 }
 
-TEST_F(ServiceTest, AtTheCapacityInitIsRefusedUntilAnOrderExpires) {
+TEST_F(ServiceTest, RejectsInitAtCapacityUntilOrderExpires) {
   serve({.orders_max = 1});
   ASSERT_TRUE(init("ord_1").ok());
   const absl::Status refused = init("ord_2");
@@ -146,7 +146,7 @@ TEST_F(ServiceTest, AtTheCapacityInitIsRefusedUntilAnOrderExpires) {
   EXPECT_TRUE(init("ord_3").ok());
 }
 
-TEST_F(ServiceTest, AMessageAboutAnotherOrderThanItsMetadataIsRefused) {
+TEST_F(ServiceTest, RejectsOrderKeyThatDiffersFromMetadata) {
   ASSERT_TRUE(init("ord_1").ok());
   verification::CheckBillingRequest request;
   *request.mutable_order() = key("ord_2");
@@ -155,7 +155,7 @@ TEST_F(ServiceTest, AMessageAboutAnotherOrderThanItsMetadataIsRefused) {
   EXPECT_EQ(rpc::refusal_of(reply.status())->code, "order_mismatch");
 }
 
-TEST_F(ServiceTest, TheMetricsCountVerdictsAndNameNoOrder) {
+TEST_F(ServiceTest, MetricsCountResultsWithoutOrderData) {
   ASSERT_TRUE(init("ord_1").ok());
   ASSERT_TRUE(check_card("ord_1", "4242424242424242").ok());
   ASSERT_TRUE(check_card("ord_1", "4242424242424241").ok());
@@ -163,21 +163,21 @@ TEST_F(ServiceTest, TheMetricsCountVerdictsAndNameNoOrder) {
   EXPECT_NE(text.find(R"(bookstore_verification_checks_total{check="card",result="valid"} 1)"),
             std::string::npos)
       << text;
-  EXPECT_NE(text.find(R"(bookstore_verification_checks_total{check="card",result="refused"} 1)"),
+  EXPECT_NE(text.find(R"(bookstore_verification_checks_total{check="card",result="rejected"} 1)"),
             std::string::npos);
   EXPECT_EQ(text.find("ord_1"), std::string::npos);
   EXPECT_EQ(text.find("4242"), std::string::npos);
 }
 
-TEST_F(ServiceTest, AnInitThatAsksHearsWhatCheckBillingWouldSay) {
+TEST_F(ServiceTest, InitWithCheckBillingReturnsSameResultAsCheckBilling) {
   verification::InitRequest request;
   *request.mutable_order() = key("ord_1");
   request.set_issued_at_ms(clock_.wall_ms());
   request.set_check_billing(true);
   const auto reply = client_->call_and_wait(verification::kInit, request, about("ord_1"));
   ASSERT_TRUE(reply.ok()) << reply.status();
-  EXPECT_GT(reply->billing().errors_size(), 0) << "it has no address";
-  EXPECT_EQ(recorder_->clock().at("verification"), 3u) << "arrival, check and answer";
+  EXPECT_GT(reply->billing().errors_size(), 0) << "the request has no address";
+  EXPECT_EQ(recorder_->clock().at("verification"), 3u) << "request, check and response";
   EXPECT_EQ(reply->billing().DebugString(), check_billing("ord_1")->DebugString());
 }
 

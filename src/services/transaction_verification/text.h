@@ -6,6 +6,7 @@
 
 namespace bookstore::transaction_verification {
 
+// Locale-independent ASCII helpers for the validation rules.
 using base::is_digit;
 constexpr bool is_upper(char c) {
   return c >= 'A' && c <= 'Z';
@@ -17,7 +18,8 @@ constexpr char to_upper(char c) {
   return c >= 'a' && c <= 'z' ? static_cast<char>(c - 32) : c;
 }
 
-// ASCII controls; the text is UTF-8 already (protobuf refuses anything else).
+// Returns true if `text` contains an ASCII control character. Protobuf has already ensured that it
+// is valid UTF-8.
 constexpr bool has_control_characters(std::string_view text) {
   for (const char c : text) {
     if (static_cast<unsigned char>(c) < 0x20 || c == 0x7f) return true;
@@ -25,14 +27,14 @@ constexpr bool has_control_characters(std::string_view text) {
   return false;
 }
 
-// Without the spaces around it.
+// Returns `text` without leading and trailing spaces.
 constexpr std::string_view trimmed(std::string_view text) {
   const size_t first = text.find_first_not_of(' ');
   if (first == std::string_view::npos) return {};
   return text.substr(first, text.find_last_not_of(' ') - first + 1);
 }
 
-// Nothing but spaces.
+// Returns true if `text` is empty or contains only spaces.
 constexpr bool blank(std::string_view text) {
   return text.find_first_not_of(' ') == std::string_view::npos;
 }

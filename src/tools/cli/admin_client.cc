@@ -8,7 +8,7 @@
 namespace bookstore::cli {
 namespace {
 
-constexpr base::DurationMs kRequestMs = 10'000;  // longer than the platform itself gives an action
+constexpr base::DurationMs kRequestMs = 10'000;  // exceeds the server's timeout for an action
 constexpr base::DurationMs kProbeMs = 1'000;
 
 }  // namespace
@@ -22,7 +22,7 @@ absl::StatusOr<std::vector<AdminTarget>> find_admins(const AdminOptions& options
   if (!options.url.empty()) {
     BOOKSTORE_ASSIGN_OR_RETURN(const auto address, platform::parse_address(options.url));
     if (options.token_file.empty())
-      return absl::InvalidArgumentError("--url needs --token-file, the operators' token of it");
+      return absl::InvalidArgumentError("--url requires --token-file");
     return std::vector<AdminTarget>{{address, options.token_file}};
   }
   BOOKSTORE_ASSIGN_OR_RETURN(const platform::Endpoints endpoints,
@@ -31,15 +31,16 @@ absl::StatusOr<std::vector<AdminTarget>> find_admins(const AdminOptions& options
   if (token_file.empty()) token_file = endpoints.admin_token_file;
   if (token_file.empty())
     return absl::FailedPreconditionError("the platform in " + options.state.string() +
-                                         " has no operators' token; start it again with this "
-                                         "version, or name one with --token-file");
+                                         " has no admin token; restart it with this version, "
+                                         "or specify --token-file");
   std::vector<AdminTarget> targets = {{{"127.0.0.1", endpoints.http_port}, token_file}};
   for (int instance = 2; instance <= endpoints.orchestrators; ++instance)
     targets.push_back({{"127.0.0.1", endpoints.http_port_of(instance)}, token_file});
   return targets;
 }
 
-// Chosen before anything is sent: an action whose answer was lost must not be sent to another.
+// Chooses the target before sending anything, because an action whose response was lost must not be
+// retried on another orchestrator.
 absl::StatusOr<AdminTarget> find_admin(const AdminOptions& options, const base::Clock& clock) {
   BOOKSTORE_ASSIGN_OR_RETURN(const std::vector<AdminTarget> targets, find_admins(options));
   for (const AdminTarget& target : targets) {
@@ -78,10 +79,10 @@ absl::StatusOr<AdminReply> AdminClient::send(const std::string& method, const st
                        base::Deadline::after(clock_, kRequestMs));
   if (!response.ok())
     return absl::Status(response.status().code(),
-                        where_ + " does not answer: " + base::str(response.status().message()));
+                        where_ + " is not responding: " + base::str(response.status().message()));
   auto document = json::parse(response->body, {.bytes_max = response->body.size()});
   if (!document.ok() || !document->is_object())
-    return absl::UnavailableError(where_ + " answers, but not as a bookstore does (HTTP " +
+    return absl::UnavailableError(where_ + " returned an unexpected response (HTTP " +
                                   std::to_string(response->status) + ")");
   return AdminReply{response->status, std::string(response->headers.get("ETag")),
                     std::move(*document)};

@@ -14,25 +14,27 @@
 
 namespace bookstore::cli {
 
-// Where a platform answers its operators: named, or found in the folder of one that runs here.
+// The address of an orchestrator's admin API and the token file for it.
 struct AdminTarget {
   platform::Address address;
   std::filesystem::path token_file;
 };
+// Selects the platform that a command operates on: --state, --url and --token-file.
 struct AdminOptions {
   std::filesystem::path state = platform::default_state_folder();
-  std::string url;                   // http://HOST:PORT; empty: as `state` says
-  std::filesystem::path token_file;  // empty: as `state` says
+  std::string url;  // http://HOST:PORT; if empty, read from `state`
+  std::filesystem::path token_file;  // if empty, read from `state`
 };
-// Every orchestrator of a platform that runs here, or the one that is named. One sentence when
-// there is none.
+// Returns the orchestrator at `options.url`, or all orchestrators of the local platform. Returns an
+// error if no platform is running or there is no token file.
 absl::StatusOr<std::vector<AdminTarget>> find_admins(const AdminOptions& options);
-// Within a second, where a request to one that hangs takes ten.
+// Returns true if /healthz responds within 1 s. An admin request to a hung process would take 10 s.
 bool answers(const AdminTarget& target, const base::Clock& clock);
-// The first of them that answers, as any knows every order; where none does, the first.
+// Returns the first orchestrator that responds, since each can serve every order. If none responds,
+// returns the first.
 absl::StatusOr<AdminTarget> find_admin(const AdminOptions& options, const base::Clock& clock);
 
-// An answer of /admin; problems are answers, too.
+// A response of the admin API, including error responses (problem details).
 struct AdminReply {
   int status = 0;
   std::string etag;
@@ -40,14 +42,17 @@ struct AdminReply {
   bool ok() const { return status >= 200 && status < 300; }
 };
 
-// Speaks to one platform as its operator. One thread.
+// HTTP client for the admin API of one orchestrator, used by the bookstorectl commands. Not
+// thread-safe.
 class AdminClient {
  public:
+  // Reads the token file; does not connect yet. `clock` must outlive the client.
   static absl::StatusOr<AdminClient> open(const AdminTarget& target, const base::Clock& clock);
 
-  // `path` after /admin/v1. Unavailable and DeadlineExceeded: nobody answered.
+  // `path` is relative to /admin/v1. Returns Unavailable or DeadlineExceeded if no valid response
+  // arrives within 10 s. An HTTP error status is not an error here.
   absl::StatusOr<AdminReply> get(const std::string& path);
-  // `if_match` may be empty.
+  // As get(). Sends `if_match` as the If-Match header unless it is empty.
   absl::StatusOr<AdminReply> post(const std::string& path, const json::Object& body,
                                   const std::string& if_match);
   const std::string& where() const { return where_; }  // HOST:PORT
@@ -63,7 +68,7 @@ class AdminClient {
   std::unique_ptr<http::Client> client_;
 };
 
-// To the one that find_admin() finds, by the system's clock.
+// Opens a client for the result of find_admin(), using the system clock.
 absl::StatusOr<AdminClient> connect(const AdminOptions& options);
 
 }  // namespace bookstore::cli

@@ -11,7 +11,7 @@
 namespace bookstore::cli {
 namespace {
 
-TEST(FindAdmin, OfTwoOrchestratorsTheOneThatAnswersIsAsked) {
+TEST(FindAdmin, SelectsTheRespondingOrchestrator) {
   const base::SystemClock clock;
   base::SystemRandom random;
   std::string folder = ::testing::TempDir() + "/bookstore-admins-XXXXXX";
@@ -25,7 +25,7 @@ TEST(FindAdmin, OfTwoOrchestratorsTheOneThatAnswersIsAsked) {
     return find_admin({.state = folder, .token_file = "token"}, clock).value().address.port;
   };
   EXPECT_EQ(port_found(), endpoints.http_port_of(1))
-      << "none answers: the complaint names the first";
+      << "if none responds, the first is selected";
 
   http::Router router;
   http::Server second({.listen = endpoints.http_address(2)}, router, clock, random);

@@ -25,7 +25,7 @@ namespace {
 using ExitCode = std::shared_ptr<int>;
 
 void add_state(CLI::App& command, std::filesystem::path& state) {
-  command.add_option("--state", state, "where the platform keeps its data")
+  command.add_option("--state", state, "state folder of the platform")
       ->capture_default_str()
       ->type_name("DIR");
 }
@@ -35,19 +35,19 @@ void add_up(CLI::App& app, const ExitCode& exit_code) {
   auto detach = std::make_shared<bool>(false);
   CLI::App* const command = app.add_subcommand("up", command_summary("up"));
   add_state(*command, options->state);
-  command->add_flag("--detach", *detach, "return as soon as everything is ready");
+  command->add_flag("--detach", *detach, "run in the background; return once all services are ready");
   add_up_options(*command, *options);
   command->callback([=] {
     options->default_state = command->count("--state") == 0;
     *exit_code = up(*options, *detach);
   });
   command->footer(
-      "./bookstore first installs and builds what is missing. The URLs are printed when the\n"
-      "platform is ready. Without --detach, Ctrl-C stops it.\n"
-      "A second platform runs beside the first with another --state and --http; its other ports\n"
-      "are chosen free and written to DIR/endpoints.json.\n"
-      "Several orchestrators take the ports from --http on; orders, keys and waits are shared, so\n"
-      "a shopper may go on at any of them.");
+      "./bookstore first installs and builds anything missing, and prints the URLs when the\n"
+      "platform is ready. Without --detach, press Ctrl-C to stop it.\n"
+      "To run a second platform, use a different --state and --http. Its other ports are chosen\n"
+      "automatically and written to DIR/endpoints.json.\n"
+      "Multiple orchestrators use consecutive ports, starting at --http. They share orders and\n"
+      "idempotency keys, so a client can use any of them.");
 }
 
 void add_down(CLI::App& app, const ExitCode& exit_code) {
@@ -62,37 +62,36 @@ void add_status(CLI::App& app, const ExitCode& exit_code) {
   auto as_json = std::make_shared<bool>(false);
   CLI::App* const command = app.add_subcommand("status", command_summary("status"));
   add_state(*command, *state);
-  command->add_flag("--json", *as_json, "for programs");
+  command->add_flag("--json", *as_json, "print JSON");
   command->callback([=] { *exit_code = status(*state, *as_json); });
-  command->footer("Exit code 0 when everything is ready, 1 otherwise.");
+  command->footer("Exit codes: 0 all services are ready, 1 otherwise.");
 }
 
 void add_logs(CLI::App& app, const ExitCode& exit_code) {
   auto options = std::make_shared<LogsOptions>();
   options->state = platform::default_state_folder();
   CLI::App* const command = app.add_subcommand("logs", command_summary("logs"));
-  command->add_option("service", options->service, "one service alone; 'status' lists them");
+  command->add_option("service", options->service, "show only this service (see 'status' for names)");
   add_state(*command, options->state);
-  command->add_flag("-f,--follow", options->follow, "go on as they speak, until Ctrl-C");
-  command->add_option("-n,--lines", options->lines, "how many of the last lines to show first")
+  command->add_flag("-f,--follow", options->follow, "stream new lines until Ctrl-C");
+  command->add_option("-n,--lines", options->lines, "number of recent lines to show")
       ->capture_default_str()
       ->check(CLI::Range(0, 1'000'000));
   auto order_id = std::make_shared<std::string>();
   auto as_json = std::make_shared<bool>(false);
-  auto* const why = command->add_option("--why", *order_id, "what became of one order, and why")
+  auto* const why = command->add_option("--why", *order_id, "explain the outcome of one order")
                         ->type_name("ORDER")
                         ->excludes("service")
                         ->excludes("--follow");
-  command->add_flag("--json", *as_json, "with --why: for programs")->needs(why);
+  command->add_flag("--json", *as_json, "print JSON (with --why)")->needs(why);
   command->callback([=] {
     *exit_code = why->count() == 0 ? logs(*options) : logs_why(options->state, *order_id, *as_json);
   });
   command->footer(
-      "--why tells one order's story over all services: what each did, in the order of the "
-      "order's\n"
-      "own clocks, with the warnings of its time, and who did not answer. What a line of the log\n"
-      "asks of you stands in docs/failure-model.md.\n"
-      "Exit codes of --why: 0 told, 2 no order's id, 3 nobody can tell now, 4 no such order.");
+      "--why traces one order across all services. It lists the order's events in causal order,\n"
+      "with the warnings and outages that occurred while the order was in flight. See\n"
+      "docs/failure-model.md for how to respond to each log event.\n"
+      "Exit codes with --why: 0 success, 2 invalid order id, 3 unavailable, 4 order not found.");
 }
 
 void add_demo(CLI::App& app, const ExitCode& exit_code) {
@@ -101,9 +100,9 @@ void add_demo(CLI::App& app, const ExitCode& exit_code) {
   add_state(*command, *state);
   auto check = std::make_shared<bool>(false);
   command->add_flag("--check-causality", *check,
-                    "then read every order's timeline and check its vector clocks");
+                    "also verify the vector clocks in each order's timeline");
   command->callback([=] { *exit_code = demo(*state, *check); });
-  command->footer("It changes the shop as real orders do, and can be run again and again.");
+  command->footer("The demo places real orders, which reduce stock. It can be run repeatedly.");
 }
 
 void add_audit(CLI::App& app, const ExitCode& exit_code) {
@@ -111,54 +110,57 @@ void add_audit(CLI::App& app, const ExitCode& exit_code) {
   options->state = platform::default_state_folder();
   CLI::App* const command = app.add_subcommand("audit", command_summary("audit"));
   add_state(*command, options->state);
-  command->add_option("--database", options->database, "look into this PostgreSQL (libpq URL)")
+  command->add_option("--database", options->database, "audit this PostgreSQL database (libpq URL)")
       ->type_name("URL");
-  command->add_option("--wait", options->wait_s, "first wait this long for orders under way to end")
+  command->add_option("--wait", options->wait_s, "wait up to this long for in-flight orders")
       ->capture_default_str()
       ->check(CLI::Range(0, 3'600))
       ->type_name("SECONDS");
-  command->add_flag("--json", options->as_json, "for programs");
+  command->add_flag("--json", options->as_json, "print JSON");
   command->callback([=] { *exit_code = audit_command(*options); });
   command->footer(
-      "Every order ended or is parked with a reason; free + held + sold = all that was\n"
-      "counted in, and both are what the orders say; captures at the provider = completed orders, "
-      "with their totals; no\n"
-      "authorisation is left of an order that ended otherwise; our ledger is the provider's; no\n"
-      "fence was lowered. Exit code 0 when all of it holds, 2 when not, 1 when nobody could look.");
+      "Checks these invariants:\n"
+      "  - every order is final, or needs attention and has a reason\n"
+      "  - free + held + sold copies equal the stock received, and match the orders\n"
+      "  - the provider's captures match the completed orders and their totals\n"
+      "  - no authorisation remains for an order that ended without completing\n"
+      "  - the payment ledger matches the provider's ledger\n"
+      "  - no fencing token has decreased\n"
+      "Exit codes: 0 all invariants hold, 1 the audit could not run, 2 an invariant is violated.");
 }
 
 void add_check_shiviz(CLI::App& check, const ExitCode& exit_code) {
   auto file = std::make_shared<std::filesystem::path>();
   CLI::App* const command =
-      check.add_subcommand("shiviz", "Is this log one that ShiViz loads, and causally possible?");
-  command->add_option("file", *file, "as GET /v1/orders/{id}/timeline?format=shiviz gives it")
+      check.add_subcommand("shiviz", "Validate the format and causality of a ShiViz log");
+  command->add_option("file", *file, "output of GET /v1/orders/{id}/timeline?format=shiviz")
       ->required()
       ->type_name("FILE");
   command->callback([=] { *exit_code = check_shiviz_file(*file); });
   command->footer(
-      "Clocks are strict JSON with their own host, own counters run 1, 2, 3, …, every named host\n"
-      "has lines and no number goes beyond them, labels are unique; and, which ShiViz itself does\n"
-      "not check, each clock covers those of the events that it names. Exit code 0: sound; 2: "
-      "not.");
+      "Checks that each clock is strict JSON and includes its own host, that each host counts\n"
+      "1, 2, 3, …, that clocks refer only to events in the log, and that labels are unique.\n"
+      "Unlike ShiViz, also checks that each clock covers the clocks of the events it refers to.\n"
+      "Exit codes: 0 valid, 1 unreadable file, 2 invalid.");
 }
 
 int check_policy_file(const std::filesystem::path& file) {
   const auto policy = resilience::read_failure_policy(file);
   if (!policy.ok()) return terminal::fail(policy.status());
-  std::printf("the failure policy '%s' is good: a shop would go by it\n", policy->name.c_str());
+  std::printf("failure policy '%s' is valid\n", policy->name.c_str());
   return 0;
 }
 
 void add_check_policy(CLI::App& check, const ExitCode& exit_code) {
   auto file = std::make_shared<std::filesystem::path>();
   CLI::App* const command =
-      check.add_subcommand("policy", "Would a shop take this file as its failure policy?");
-  command->add_option("file", *file, "a changed copy of data/failure_policy.json")
+      check.add_subcommand("policy", "Validate a failure policy file");
+  command->add_option("file", *file, "policy in the format of data/failure_policy.json")
       ->required()
       ->type_name("FILE");
   command->callback([=] { *exit_code = check_policy_file(*file); });
   command->footer(
-      "Changes nothing. Exit code 0: it would; 1: it would not, and which place is wrong.");
+      "Does not apply the policy. Exit codes: 0 valid, 1 invalid (the error names the field).");
 }
 
 void add_check(CLI::App& app, const ExitCode& exit_code) {
@@ -172,35 +174,34 @@ void add_check(CLI::App& app, const ExitCode& exit_code) {
 void add_embed(CLI::App& app, const ExitCode& exit_code) {
   auto options = std::make_shared<EmbedOptions>();
   CLI::App* const command = app.add_subcommand("embed", command_summary("embed"));
-  command->add_option("text", options->texts, "texts; without any, lines of JSON are read")
+  command->add_option("text", options->texts, "texts to embed (default: read JSON Lines)")
       ->type_name("TEXT…");
-  command->add_option("--input", options->input, "read lines {\"text\":\"…\"} from it, not stdin")
+  command->add_option("--input", options->input, "read lines {\"text\":\"…\"} from FILE instead of stdin")
       ->excludes("text")
       ->type_name("FILE");
   command->add_flag("--user-text", options->user_text,
-                    "special tokens such as [SEP] are text, as the services take them");
-  command->add_option("--precision", options->precision, "of the model's layers")
+                    "treat special tokens such as [SEP] as plain text, as the services do");
+  command->add_option("--precision", options->precision, "inference precision")
       ->capture_default_str()
       ->check(CLI::IsMember({"fp32", "int8"}));
-  command->add_option("--threads", options->threads, "computing threads (default: one a core)")
+  command->add_option("--threads", options->threads, "worker threads (default: one per core)")
       ->check(CLI::Range(1, 1'024))
       ->type_name("N");
   command
       ->add_option(
           "--model", options->model,
-          "a sentence-transformers folder (./bookstore passes the downloaded model by default)")
+          "sentence-transformers model folder (default with ./bookstore: the downloaded model)")
       ->required()
       ->check(CLI::ExistingDirectory)
       ->type_name("DIR");
-  command->add_flag("--own-model", options->own_model, "the model is not the pinned one");
+  command->add_flag("--own-model", options->own_model, "allow a model other than the pinned one");
   command->callback([=] { *exit_code = embed(*options); });
   command->footer(
-      "Prints {\"ids\":[…],\"embedding\":[…]} for each text, as the reference implementation "
-      "gives\n"
-      "them: special tokens that a text spells have their ids unless --user-text is given. A bad "
-      "line\n"
-      "ends it with its number and exit code 1; the lines before it are answered. Texts of the\n"
-      "command line are also compared, on stderr.\n\n"
+      "Prints {\"ids\":[…],\"embedding\":[…]} for each text. As in the reference implementation,\n"
+      "special tokens in a text map to their ids, unless --user-text is set. An invalid input\n"
+      "line stops the command with its line number and exit code 1; earlier lines are printed.\n"
+      "For texts given as arguments, pairwise cosine similarities are printed to stderr.\n\n"
+      "Examples:\n"
       "  ./bookstore embed 'a whale hunt' 'a sea adventure'\n"
       "  echo '{\"text\":\"a whale hunt\"}' | ./bookstore embed");
 }
@@ -215,7 +216,7 @@ void add_with_database(CLI::App& app, const ExitCode& exit_code) {
 }  // namespace
 
 int run(int argc, const char* const* argv) {
-  // A command says in its own words what went wrong; warnings of the libraries are for services.
+  // Commands print their own errors, so library warnings are suppressed.
   telemetry::init_log("bookstore", telemetry::Level::kError);
   CLI::App app("Runs a bookstore. './bookstore --help' lists all commands.", "bookstore");
   app.require_subcommand(1);

@@ -2,7 +2,7 @@
 
 namespace bookstore::cli {
 
-// The command line of `./bookstore`: parses, runs one command, returns the exit code.
+// Parses the command line of `./bookstore`, runs one command and returns its exit code.
 int run(int argc, const char* const* argv);
 
 }  // namespace bookstore::cli

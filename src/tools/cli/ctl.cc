@@ -13,6 +13,7 @@
 namespace bookstore::cli {
 namespace {
 
+// Parsed arguments and the exit code, shared by the subcommand callbacks.
 struct Ctl {
   CtlOptions options;
   std::string id, reason, list_state, cursor, format = "diagram";
@@ -29,13 +30,13 @@ std::string user() {
 
 void add_common(CLI::App& command, const CtlPtr& ctl) {
   AdminOptions& admin = ctl->options.admin;
-  command.add_option("--state", admin.state, "the folder of a platform on this machine")
+  command.add_option("--state", admin.state, "state folder of a local platform")
       ->capture_default_str()
       ->type_name("DIR");
-  command.add_option("--url", admin.url, "a platform elsewhere, with --token-file")
+  command.add_option("--url", admin.url, "URL of a remote platform (requires --token-file)")
       ->type_name("http://HOST:PORT");
-  command.add_option("--token-file", admin.token_file, "the operators' token")->type_name("FILE");
-  command.add_flag("--json", ctl->options.as_json, "for programs: what the platform answers");
+  command.add_option("--token-file", admin.token_file, "file containing the admin token")->type_name("FILE");
+  command.add_flag("--json", ctl->options.as_json, "print JSON");
 }
 
 CLI::App* add(CLI::App& orders, const CtlPtr& ctl, const std::string& name,
@@ -46,71 +47,71 @@ CLI::App* add(CLI::App& orders, const CtlPtr& ctl, const std::string& name,
 }
 
 void add_id(CLI::App& command, const CtlPtr& ctl) {
-  command.add_option("id", ctl->id, "ord_…")->required()->type_name("ORDER");
+  command.add_option("id", ctl->id, "order id (ord_…)")->required()->type_name("ORDER");
 }
 
 void add_said(CLI::App& command, const CtlPtr& ctl, bool reason_required) {
-  command.add_option("--reason", ctl->reason, "why; kept for operators, never shown to a shopper")
+  command.add_option("--reason", ctl->reason, "reason to record (never shown to shoppers)")
       ->required(reason_required)
       ->type_name("TEXT");
-  command.add_option("--by", ctl->options.by, "who acts")->capture_default_str()->type_name("NAME");
+  command.add_option("--by", ctl->options.by, "operator name to record")->capture_default_str()->type_name("NAME");
 }
 
 void add_list(CLI::App& orders, const CtlPtr& ctl) {
-  CLI::App* const list = add(orders, ctl, "list", "Orders of one state, page by page.");
-  list->add_option("of", ctl->list_state,
-                   "a state (in_review, needs_attention, accepted, failed, …) or all; without "
-                   "one, what waits for a person")
+  CLI::App* const list = add(orders, ctl, "list", "List orders by state");
+  list->add_option("filter", ctl->list_state,
+                   "order state (in_review, needs_attention, accepted, failed, …) or 'all' "
+                   "(default: needs_attention and in_review)")
       ->type_name("STATE");
-  list->add_option("-n,--limit", ctl->limit, "orders on a page")
+  list->add_option("-n,--limit", ctl->limit, "maximum orders per page")
       ->capture_default_str()
       ->check(CLI::Range(1, 100));
-  list->add_option("--cursor", ctl->cursor, "where the page before ended")->type_name("ORDER");
+  list->add_option("--cursor", ctl->cursor, "continue after this order")->type_name("ORDER");
   list->callback([ctl] {
     ctl->exit_code = orders_list(ctl->options, ctl->list_state, ctl->limit, ctl->cursor);
   });
-  list->footer("Of a state that orders leave, the longest waiting first; else the newest first.");
+  list->footer("Non-final states are listed longest-waiting first, all others newest first.");
 }
 
 void add_find(CLI::App& orders, const CtlPtr& ctl) {
   CLI::App* const find =
-      add(orders, ctl, "find", "Whose order is it? By name, e-mail address or number.");
-  find->add_option("about", ctl->id,
-                   "part of the customer's name, the whole e-mail address, or the end of the "
-                   "order's number (four characters or more)")
+      add(orders, ctl, "find", "Search orders by customer name, e-mail address or id");
+  find->add_option("query", ctl->id,
+                   "part of the customer's name, a full e-mail address, or the last four or "
+                   "more characters of an order id")
       ->required()
       ->type_name("TEXT");
-  find->add_option("-n,--limit", ctl->limit, "orders to show, the newest first")
+  find->add_option("-n,--limit", ctl->limit, "maximum orders to show, newest first")
       ->capture_default_str()
       ->check(CLI::Range(1, 100));
   find->callback([ctl] { ctl->exit_code = orders_find(ctl->options, ctl->id, ctl->limit); });
 }
 
 void add_show(CLI::App& orders, const CtlPtr& ctl) {
-  CLI::App* const show = add(orders, ctl, "show", "All that is known of an order.");
+  CLI::App* const show = add(orders, ctl, "show", "Show the details of an order");
   add_id(*show, ctl);
   show->callback([ctl] { ctl->exit_code = orders_show(ctl->options, ctl->id); });
-  show->footer("'you may' names the actions that are possible now.");
+  show->footer("The 'actions' row lists the actions that are currently allowed.");
 }
 
 void add_timeline(CLI::App& orders, const CtlPtr& ctl) {
   CLI::App* const timeline =
-      add(orders, ctl, "timeline", "What happened to an order, on every host, in causal order.");
+      add(orders, ctl, "timeline", "Show an order's events on all hosts in causal order");
   add_id(*timeline, ctl);
-  timeline->add_option("--format", ctl->format, "diagram, json or shiviz")
+  timeline->add_option("--format", ctl->format, "output format")
       ->capture_default_str()
       ->check(CLI::IsMember({"diagram", "json", "shiviz"}));
   timeline->callback(
       [ctl] { ctl->exit_code = orders_timeline(ctl->options, ctl->id, ctl->format); });
   timeline->footer(
-      "A line is a host, a dot an event, an arrow a message that arrived; time runs downwards, "
-      "and\n"
-      "only what an arrow or a line connects is ordered. ShiViz loads --format shiviz as it is.");
+      "In the diagram, each vertical line is a host, each dot an event and each arrow a delivered\n"
+      "message. Time runs downwards; only events connected by lines or arrows are ordered.\n"
+      "The output of --format shiviz can be loaded into ShiViz.");
 }
 
 void add_retry(CLI::App& orders, const CtlPtr& ctl) {
   CLI::App* const retry =
-      add(orders, ctl, "retry", "Let an order that needs attention go on from where it stopped.");
+      add(orders, ctl, "retry", "Resume an order that needs attention");
   add_id(*retry, ctl);
   add_said(*retry, ctl, false);
   retry->callback(
@@ -119,20 +120,20 @@ void add_retry(CLI::App& orders, const CtlPtr& ctl) {
 
 void add_abort(CLI::App& orders, const CtlPtr& ctl) {
   CLI::App* const abort =
-      add(orders, ctl, "abort", "Give an order up: stock returned, authorisation voided.");
+      add(orders, ctl, "abort", "Abort an order, releasing its stock and authorisation");
   add_id(*abort, ctl);
   add_said(*abort, ctl, true);
   abort->callback(
       [ctl] { ctl->exit_code = orders_act(ctl->options, "abort", ctl->id, ctl->reason); });
   abort->footer(
-      "Refused once the order is decided, but where the bank refused the capture for good.");
+      "Not allowed once the order is decided, unless the capture was permanently declined.");
 }
 
 void add_review(CLI::App& orders, const CtlPtr& ctl) {
-  CLI::App* const review = add(orders, ctl, "review", "Decide about an order in review.");
+  CLI::App* const review = add(orders, ctl, "review", "Approve or decline an order in review");
   add_id(*review, ctl);
-  auto* const approve = review->add_flag("--approve", ctl->approve, "execute it");
-  auto* const decline = review->add_flag("--decline", ctl->decline, "reject it, uncharged");
+  auto* const approve = review->add_flag("--approve", ctl->approve, "approve and execute the order");
+  auto* const decline = review->add_flag("--decline", ctl->decline, "reject the order without a charge");
   approve->excludes(decline);
   add_said(*review, ctl, false);
   review->callback([ctl] {
@@ -140,16 +141,16 @@ void add_review(CLI::App& orders, const CtlPtr& ctl) {
     ctl->exit_code = orders_review(ctl->options, ctl->id, ctl->approve, ctl->reason);
   });
   review->footer(
-      "The first decision counts. What nobody decides within seven days is declined. The shopper\n"
-      "was answered 'in review' and is not charged before an approval.");
+      "The first decision is final. Orders not reviewed within seven days are declined. The\n"
+      "shopper sees the order as 'in review' and is not charged until it is approved.");
 }
 
 void add_breaker_mode(CLI::App& breakers, const CtlPtr& ctl, const std::string& name,
                       const std::string& mode, const std::string& purpose) {
   CLI::App* const command = add(breakers, ctl, name, purpose);
-  command->add_option("breaker", ctl->id, "such as fraud/checkout or payment/execution")
+  command->add_option("breaker", ctl->id, "breaker name, e.g. fraud/checkout or payment/execution")
       ->required()
-      ->type_name("SERVICE/WORK");
+      ->type_name("SERVICE/CLASS");
   add_said(*command, ctl, mode != "automatic");
   command->callback(
       [ctl, mode] { ctl->exit_code = breakers_set(ctl->options, ctl->id, mode, ctl->reason); });
@@ -161,34 +162,34 @@ void add_breakers(CLI::App& app, const CtlPtr& ctl) {
   breakers->callback([breakers, ctl] {
     if (breakers->get_subcommands().empty()) ctl->exit_code = breakers_list(ctl->options);
   });
-  add_breaker_mode(*breakers, ctl, "open", "forced_open", "Do not ask it, until it is released.");
+  add_breaker_mode(*breakers, ctl, "open", "forced_open", "Force a breaker open: block all calls");
   add_breaker_mode(*breakers, ctl, "observe", "observing",
-                   "Ask it whatever happens, until it is released.");
-  add_breaker_mode(*breakers, ctl, "release", "automatic", "Let the shop decide again.");
+                   "Put a breaker in observing mode: allow all calls");
+  add_breaker_mode(*breakers, ctl, "release", "automatic", "Remove a breaker override");
   breakers->get_subcommand("release")->alias("close");
-  add(*breakers, ctl, "list", "The same as without a subcommand.")->callback([ctl] {
+  add(*breakers, ctl, "list", "List circuit breakers (default)")->callback([ctl] {
     ctl->exit_code = breakers_list(ctl->options);
   });
   breakers->footer(
-      "The list counts the calls of the last ten seconds. Work is 'checkout' while a shopper "
-      "waits,\n"
-      "'execution' for accepted orders, 'browse' for readers, or 'background'. Opening\n"
-      "verification/checkout, payment/checkout or one of the executor turns every new order away;\n"
-      "under execution accepted orders wait. Your word holds for the whole shop, through restarts\n"
-      "too, until you release it. Exit code 3: it may not be in force yet; say it again.\n"
-      "  bookstorectl breakers open payment/execution --reason 'the provider is being changed'");
+      "Call counts cover the last ten seconds. CLASS is the traffic class: 'checkout' (a shopper\n"
+      "is waiting), 'execution' (accepted orders), 'browse' (catalogue reads) or 'background'.\n"
+      "Opening verification/checkout, payment/checkout or an executor breaker rejects all new\n"
+      "orders. Opening an execution breaker pauses accepted orders. An override applies to the\n"
+      "whole platform and persists across restarts until it is released.\n"
+      "Exit code 3 means that the override may not be active yet; repeat the command.\n\n"
+      "Example:\n"
+      "  bookstorectl breakers open payment/execution --reason 'provider migration'");
 }
 
 }  // namespace
 
 int run_ctl(int argc, const char* const* argv) {
-  telemetry::init_log("bookstorectl", telemetry::Level::kError);  // a person reads the answer
-  CLI::App app("Operates a running bookstore.", "bookstorectl");
+  telemetry::init_log("bookstorectl", telemetry::Level::kError);  // commands print their own errors
+  CLI::App app("Administers a running bookstore platform.", "bookstorectl");
   app.require_subcommand(1);
   app.footer(
-      "Exit codes: 0 done, 1 refused, 2 wrong usage, 3 nobody answers or not now, 4 no such "
-      "order.\n"
-      "Each command has its own --help.");
+      "Exit codes: 0 success, 1 rejected, 2 usage error, 3 unavailable, 4 order not found.\n"
+      "Run 'bookstorectl COMMAND --help' for details of a command.");
   const auto ctl = std::make_shared<Ctl>();
   ctl->options.by = user();
   CLI::App* const orders = app.add_subcommand("orders", command_summary("orders"));

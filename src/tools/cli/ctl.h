@@ -2,7 +2,7 @@
 
 namespace bookstore::cli {
 
-// The whole of bookstorectl; gives its exit code (CtlExit).
+// Parses the command line of bookstorectl, runs one command and returns its exit code (CtlExit).
 int run_ctl(int argc, const char* const* argv);
 
 }  // namespace bookstore::cli

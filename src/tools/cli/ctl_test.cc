@@ -1,5 +1,4 @@
-// bookstorectl against a server that answers as /admin does: what it sends, what it prints, and its
-// exit codes.
+// Runs bookstorectl against a fake admin API and checks its requests, output and exit codes.
 #include "cli/ctl.h"
 
 #include <gmock/gmock.h>
@@ -37,7 +36,7 @@ class CtlTest : public ::testing::Test {
     for (const char* action : {"approve", "decline", "retry", "abort"})
       serve("POST", order + "/" + action);
     serve("GET", "/admin/v1/breakers");
-    serve("POST", "/admin/v1/breakers/{target}/{work}/{mode}");
+    serve("POST", "/admin/v1/breakers/{target}/{traffic_class}/{mode}");
     server_ = std::make_unique<http::Server>(http::Server::Config{.listen = "127.0.0.1:0"}, router_,
                                              clock_, random_);
     const auto port = server_->start();
@@ -97,7 +96,7 @@ class CtlTest : public ::testing::Test {
   std::string url_, out_, err_;
 };
 
-TEST_F(CtlTest, AReviewLooksAtTheOrderAndDecidesAboutWhatItSaw) {
+TEST_F(CtlTest, ReviewReadsOrderAndSendsItsEtag) {
   EXPECT_EQ(run({"orders", "review", kId, "--approve", "--reason", "known", "--by", "ada"}),
             kCtlDone);
   EXPECT_EQ(out_, std::string(kId) + " is accepted\n");
@@ -110,24 +109,24 @@ TEST_F(CtlTest, AReviewLooksAtTheOrderAndDecidesAboutWhatItSaw) {
   EXPECT_THAT(sent_.back().path, HasSubstr("/decline"));
 }
 
-TEST_F(CtlTest, WithoutAStateTheListIsWhatWaitsForAPerson) {
+TEST_F(CtlTest, ListDefaultsToOrdersAwaitingAnOperator) {
   EXPECT_EQ(run({"orders", "list"}), kCtlDone);
   ASSERT_EQ(sent_.size(), 2u);
   EXPECT_EQ(sent_[0].query, "limit=50;state=needs_attention;");
   EXPECT_EQ(sent_[1].query, "limit=50;state=in_review;");
-  EXPECT_EQ(out_, "nothing waits for a person; 'orders list all' shows every order\n");
+  EXPECT_EQ(out_, "no orders need attention or review; use 'orders list all' to list all orders\n");
   EXPECT_EQ(run({"orders", "list", "all", "-n", "7", "--cursor", kId, "--json"}), kCtlDone);
   EXPECT_EQ(sent_.back().query, std::string("limit=7;cursor=") + kId + ";");
   EXPECT_EQ(out_, "{\"items\":[],\"next\":null}\n");
 }
 
-TEST_F(CtlTest, AnOrderIsFoundByWhoOrderedIt) {
+TEST_F(CtlTest, FindSendsQueryAndReportsNoMatch) {
   EXPECT_EQ(run({"orders", "find", "Ada Reader", "-n", "5"}), kCtlNoSuchOrder);
   EXPECT_EQ(sent_.back().query, "limit=5;q=Ada Reader;");
-  EXPECT_EQ(out_, "no such orders\n");
+  EXPECT_EQ(out_, "no orders found\n");
 }
 
-TEST_F(CtlTest, ARefusalSaysWhyOnStderrAndWhatToDo) {
+TEST_F(CtlTest, ProblemResponsePrintsHintAndSetsExitCode) {
   post_ = problem(409, "not_in_review", "");
   EXPECT_EQ(run({"orders", "review", kId, "--approve"}), kCtlRefused);
   EXPECT_THAT(err_, HasSubstr("not_in_review"));
@@ -146,7 +145,7 @@ TEST_F(CtlTest, ARefusalSaysWhyOnStderrAndWhatToDo) {
   EXPECT_THAT(err_, HasSubstr("--token-file"));
 }
 
-TEST_F(CtlTest, WrongUsageIsToldBeforeAnybodyIsAsked) {
+TEST_F(CtlTest, UsageErrorSendsNoRequest) {
   EXPECT_EQ(run({"orders"}), kCtlUsage);
   EXPECT_EQ(run({"orders", "review", kId}), kCtlUsage);
   EXPECT_EQ(run({"orders", "review", kId, "--approve", "--decline"}), kCtlUsage);
@@ -154,32 +153,32 @@ TEST_F(CtlTest, WrongUsageIsToldBeforeAnybodyIsAsked) {
   EXPECT_EQ(run({"orders", "list", "-n", "0"}), kCtlUsage);
   EXPECT_EQ(run({"orders", "show", kId, "--url", "ftp://x"}, false), kCtlUsage);
   EXPECT_EQ(run({"orders", "show", kId, "--url", "http://127.0.0.1:1"}, false), kCtlUsage)
-      << "a platform elsewhere has a token elsewhere";
+      << "--url requires --token-file";
   EXPECT_THAT(sent_, IsEmpty());
   EXPECT_EQ(run({"orders", "review", "--help"}, false), kCtlDone);
   EXPECT_THAT(out_, HasSubstr("seven days"));
 }
 
-TEST_F(CtlTest, NobodyThereIsAnotherExitCodeThanANo) {
+TEST_F(CtlTest, UnreachableServerExitsWithUnreachableCode) {
   server_.reset();
   EXPECT_EQ(run({"orders", "show", kId}), kCtlUnreachable);
-  EXPECT_THAT(err_, HasSubstr("does not answer"));
+  EXPECT_THAT(err_, HasSubstr("is not responding"));
   EXPECT_EQ(run({"orders", "list", "--state", "/nonexistent"}, false), kCtlUnreachable);
-  EXPECT_THAT(err_, HasSubstr("no platform runs"));
+  EXPECT_THAT(err_, HasSubstr("no platform is running"));
 }
 
-TEST_F(CtlTest, BreakersSayWhyNobodyIsAskedAndHowThatEnds) {
+TEST_F(CtlTest, BreakersExplainsOpenBreakersAndSendsOverride) {
   get_.body = R"({"items":[
-      {"target":"fraud","work":"checkout","address":"a:1","state":"open","changes":[
+      {"target":"fraud","traffic_class":"checkout","address":"a:1","state":"open","changes":[
          {"state":"open","calls":20,"failures":12,"slow":0,"last_error":"gone\u001b[2J"}]},
-      {"target":"inventory","work":"execution","state":"forced_open","by_operator":false},
-      {"target":"payment","work":"execution","state":"forced_open","by_operator":true,
-       "said":{"mode":"forced_open","by":"ada","reason":"new keys"}}]})";
+      {"target":"inventory","traffic_class":"execution","state":"forced_open","by_operator":false},
+      {"target":"payment","traffic_class":"execution","state":"forced_open","by_operator":true,
+       "override":{"mode":"forced_open","by":"ada","reason":"new keys"}}]})";
   EXPECT_EQ(run({"breakers"}), kCtlDone);
-  EXPECT_THAT(out_, HasSubstr("fraud/checkout at a:1: of 20 calls 12 failed"));
+  EXPECT_THAT(out_, HasSubstr("fraud/checkout at a:1: 12 of 20 calls failed"));
   EXPECT_EQ(out_.find('\x1b'), std::string::npos);
-  EXPECT_THAT(out_, HasSubstr("inventory/execution: its `mode` in the failure policy's file"));
-  EXPECT_THAT(out_, HasSubstr("payment/execution: ada said so (new keys); it holds"));
+  EXPECT_THAT(out_, HasSubstr("inventory/execution: set by `mode` in the failure policy file"));
+  EXPECT_THAT(out_, HasSubstr("payment/execution: overridden by ada (new keys); persists"));
   EXPECT_THAT(out_, HasSubstr("breakers release payment/execution"));
 
   sent_.clear();
@@ -193,15 +192,15 @@ TEST_F(CtlTest, BreakersSayWhyNobodyIsAskedAndHowThatEnds) {
   EXPECT_THAT(out_, ::testing::Not(HasSubstr("fraud")));
 }
 
-TEST_F(CtlTest, AScriptCanTellAHoldThatIsStoredFromOneThatIsInForce) {
+TEST_F(CtlTest, StoredButInactiveOverrideExitsWithUnreachableCode) {
   get_.body = R"({"items":[]})";
   post_.status = 202;
   EXPECT_EQ(run({"breakers", "open", "payment/execution", "--reason", "new keys"}),
             kCtlUnreachable);
-  EXPECT_THAT(err_, HasSubstr("stored, and not yet in force"));
+  EXPECT_THAT(err_, HasSubstr("override stored but not yet active"));
 }
 
-TEST_F(CtlTest, AReleaseThatTheFileOverrulesIsNotDone) {
+TEST_F(CtlTest, ReleaseFailsWhenPolicyFileSetsMode) {
   get_.body = R"({"items":[]})";
   post_.body =
       R"({"policy":{"calls":{"payment":{"execution":{"breaker":{"mode":"forced_open"}}}}}})";
@@ -209,10 +208,10 @@ TEST_F(CtlTest, AReleaseThatTheFileOverrulesIsNotDone) {
   EXPECT_THAT(err_, HasSubstr("is still forced_open"));
 }
 
-TEST_F(CtlTest, AnAbortThatHasYetToBeCarriedOutSaysSo) {
+TEST_F(CtlTest, AbortOfExecutingOrderIsReportedAsPending) {
   post_.body = R"({"id":"ord_1","status":"executing"})";
   EXPECT_EQ(run({"orders", "abort", kId, "--reason", "a wrong address"}), kCtlDone);
-  EXPECT_THAT(out_, HasSubstr("the abort is decided"));
+  EXPECT_THAT(out_, HasSubstr("abort recorded"));
 }
 
 }  // namespace

@@ -10,17 +10,17 @@
 namespace bookstore::cli {
 namespace {
 
-// What a person can do about a problem.
+// Returns a hint to append to the problem with this code, or "".
 std::string advice(const std::string& code) {
   if (code == "token_wrong" || code == "token_missing")
-    return "; --token-file names the token of this platform";
+    return "; specify this platform's admin token with --token-file";
   if (code == "no_such_order")
-    return "; 'bookstorectl orders find' takes a name, an e-mail address or the end of a number";
-  if (code == "not_in_review") return "; 'bookstorectl orders show' says what became of it";
-  if (code == "revision_mismatch") return "; look at it again and decide then";
-  if (code == "outcome_unknown") return "; 'bookstorectl orders show' says whether it was done";
+    return "; search by name, e-mail address or id suffix with 'bookstorectl orders find'";
+  if (code == "not_in_review") return "; check its state with 'bookstorectl orders show'";
+  if (code == "revision_mismatch") return "; check the order's current state and retry";
+  if (code == "outcome_unknown") return "; check the result with 'bookstorectl orders show'";
   if (code == "no_such_route")
-    return "; the orchestrator was started without an operators' token (--admin-token-file)";
+    return "; the orchestrator was started without an admin token (--admin-token-file)";
   return "";
 }
 

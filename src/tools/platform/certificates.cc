@@ -25,8 +25,8 @@ absl::StatusOr<crypto::Identity> provide_authority(const std::filesystem::path& 
   if (!std::filesystem::exists(key, ignored)) {
     return absl::FailedPreconditionError(
         certificate.string() +
-        " has no ca.key beside it, which signs new certificates: bring it "
-        "back from where it is kept, or name an empty folder for a new authority");
+        " has no ca.key next to it to sign new certificates; restore ca.key, or "
+        "use an empty folder to create a new CA");
   }
   crypto::Identity authority;
   BOOKSTORE_ASSIGN_OR_RETURN(std::string key_text, base::read_file(key));
@@ -41,7 +41,7 @@ absl::Status make_certificates(const std::filesystem::path& folder, int days) {
   std::error_code failure;
   std::filesystem::create_directories(folder, failure);
   if (failure) {
-    return absl::FailedPreconditionError("cannot make the folder " + folder.string() + ": " +
+    return absl::FailedPreconditionError("cannot create the folder " + folder.string() + ": " +
                                          failure.message());
   }
   BOOKSTORE_ASSIGN_OR_RETURN(const crypto::Identity authority, provide_authority(folder));

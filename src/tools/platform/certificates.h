@@ -11,24 +11,25 @@
 
 namespace bookstore::platform {
 
-// A folder of certificates for one shop: `ca.pem` and, for whoever may issue more, `ca.key`; and
-// for every role of contracts/callers.h a file with its key and certificate, `executor.pem` and so
-// on.
+// Manages the folder of mutual TLS certificates of one shop. It holds `ca.pem`, `ca.key` (needed
+// only to issue certificates) and one file with key and certificate for each role in
+// contracts/callers.h, such as `executor.pem`. Used by `up --tls` and the `certificates` command.
 
 inline constexpr int kCertificateDays = 365;
 inline constexpr int kAuthorityDays = 3'650;
 
-// Makes the authority if there is none, and new keys and certificates for all roles. Each file is
-// replaced in one step, so that running processes may take them up.
+// Issues a new key and certificate, valid for `days`, for every role, creating the CA first if
+// there is none. Each file is replaced atomically, so running processes can reload it. Returns
+// FailedPrecondition if `ca.pem` exists without `ca.key`.
 absl::Status make_certificates(const std::filesystem::path& folder, int days);
-// The same, unless those that are there hold for another month.
+// Calls issue_certificates() unless all existing certificates are valid for another 30 days.
 absl::Status provide_certificates(const std::filesystem::path& folder, const base::Clock& clock);
 
-// What a process of this role is given.
+// Returns the paths of the CA, certificate and key for `role`.
 rpc::Transport::Files certificate_files(const std::filesystem::path& folder, std::string_view role);
 
-// For our own programs, which speak with the processes of a running platform: from here on this one
-// does it in the role, where the platform has certificates.
+// Makes this process use the certificate of `role` for gRPC from now on. Does nothing if the
+// platform runs without TLS. For tools that connect to a running platform.
 void use_certificate(const Endpoints& endpoints, std::string_view role);
 
 }  // namespace bookstore::platform

@@ -27,7 +27,7 @@ class CertificatesTest : public ::testing::Test {
       std::filesystem::temp_directory_path() / ("certificates_test." + std::to_string(getpid()));
 };
 
-TEST_F(CertificatesTest, EveryRoleHasItsOwnThatNobodyElseReads) {
+TEST_F(CertificatesTest, IssuesOwnerOnlyCertificateForEveryRole) {
   ASSERT_TRUE(make_certificates(folder_, 90).ok());
   for (const std::string_view role : contracts::kRoles) {
     const auto files = certificate_files(folder_, role);
@@ -40,7 +40,7 @@ TEST_F(CertificatesTest, EveryRoleHasItsOwnThatNobodyElseReads) {
   }
 }
 
-TEST_F(CertificatesTest, AreRenewedByTheSameAuthorityWhenTheyEndSoon) {
+TEST_F(CertificatesTest, RenewsExpiringCertificatesWithSameCa) {
   ASSERT_TRUE(make_certificates(folder_, 90).ok());
   const std::string authority = text("ca.pem"), executor = text("executor.pem");
   ASSERT_TRUE(provide_certificates(folder_, clock_).ok());
@@ -52,7 +52,7 @@ TEST_F(CertificatesTest, AreRenewedByTheSameAuthorityWhenTheyEndSoon) {
   EXPECT_EQ(text("ca.pem"), authority);
 }
 
-TEST_F(CertificatesTest, AnAuthorityWithoutItsKeyIsNotReplaced) {
+TEST_F(CertificatesTest, DoesNotReplaceCaWhoseKeyIsMissing) {
   ASSERT_TRUE(make_certificates(folder_, 90).ok());
   const std::string authority = text("ca.pem");
   std::filesystem::remove(folder_ / "ca.key");

@@ -17,7 +17,7 @@ using executor_client::Client;
 constexpr base::DurationMs kAskMs = 1'000;
 constexpr base::DurationMs kAgainMs = 50;
 
-// What the leader says; empty while there is none.
+// Returns the status of the leader with the highest term, or nullopt if there is no leader.
 std::optional<executor::StatusReply> ask_leader(Client& client, base::Deadline deadline) {
   std::optional<executor::StatusReply> leader;
   for (const auto& member : client.status({deadline})) {
@@ -41,21 +41,21 @@ const executor::Member* find(const executor::StatusReply& leader, uint64_t id) {
   return nullptr;
 }
 
-// The next change on the way to the members 1 to `wanted`; empty when there is nothing to change,
-// which may still mean to wait for a vote.
-std::optional<executor::ChangeGroupRequest> next_change(const executor::StatusReply& leader,
+// Returns the next change towards the members 1 to `target_size`, or nullopt if none is needed. A
+// new member may then still be waiting for promotion to voter.
+std::optional<executor::ChangeClusterRequest> next_change(const executor::StatusReply& leader,
                                                         const Endpoints& endpoints, int wanted) {
-  executor::ChangeGroupRequest change;
+  executor::ChangeClusterRequest change;
   for (int member = 1; member <= wanted; ++member) {
     if (find(leader, static_cast<uint64_t>(member)) != nullptr) continue;
-    change.set_change(executor::GROUP_CHANGE_ADD);
+    change.set_change(executor::CLUSTER_CHANGE_ADD);
     change.set_id(static_cast<uint64_t>(member));
     change.set_address(endpoints.grpc_address(executor_name(member)));
     return change;
   }
   for (const executor::Member& member : leader.members()) {
     if (member.id() <= static_cast<uint64_t>(wanted)) continue;
-    change.set_change(executor::GROUP_CHANGE_REMOVE);
+    change.set_change(executor::CLUSTER_CHANGE_REMOVE);
     change.set_id(member.id());
     return change;
   }
@@ -68,15 +68,16 @@ bool everybody_votes(const executor::StatusReply& leader) {
   });
 }
 
-// A member that the group knows and that knows no group has lost its folder.
-std::optional<executor::ChangeGroupRequest> forget_lost(Client& client,
+// Returns a request to remove a voter that has lost its data folder, or nullopt if there is none.
+// Such a member is in the leader's configuration but reports that it belongs to no cluster.
+std::optional<executor::ChangeClusterRequest> forget_lost(Client& client,
                                                         const executor::StatusReply& leader,
                                                         base::Deadline deadline) {
   for (const executor::Member& member : leader.members()) {
     const bool votes = member.role() == executor::MEMBER_ROLE_VOTER;
     if (!votes || member.match_index() != 0 || !is_outside(client, member.id(), deadline)) continue;
-    executor::ChangeGroupRequest change;
-    change.set_change(executor::GROUP_CHANGE_REMOVE);
+    executor::ChangeClusterRequest change;
+    change.set_change(executor::CLUSTER_CHANGE_REMOVE);
     change.set_id(member.id());
     return change;
   }
@@ -111,14 +112,14 @@ absl::Status form_executor_group(const Endpoints& endpoints, int wanted, StopSig
     config.members.push_back(endpoints.grpc_address(executor_name(member)));
   }
   Client client(config, clock, random);
-  std::string why = "no member of the order executor leads";
+  std::string why = "the cluster has no leader";
   while (!deadline.passed(clock)) {
     const base::Deadline soon = deadline.at_most(clock, kAskMs);
     if (const auto leader = ask_leader(client, soon)) {
       auto change = forget_lost(client, *leader, soon);
       if (!change) change = next_change(*leader, endpoints, wanted);
       if (!change && everybody_votes(*leader)) return absl::OkStatus();
-      why = "a member of the order executor does not catch up";
+      why = "a member has not caught up with the leader";
       if (change) {
         const auto changed = client.change_group(*change, {soon});
         why = changed.ok() ? changed->refusal() : base::str(changed.status().message());
@@ -128,7 +129,7 @@ absl::Status form_executor_group(const Endpoints& endpoints, int wanted, StopSig
     if (stop.wait_ms(kAgainMs)) return absl::CancelledError("stopped while starting");
   }
   return absl::DeadlineExceededError(
-      absl::StrCat("the order executors are no group of ", wanted, ": ", why));
+      absl::StrCat("cannot form an executor cluster of size ", wanted, ": ", why));
 }
 
 absl::Status set_log_aside(const StateDir& state, int member, const base::Clock& clock) {
@@ -139,7 +140,7 @@ absl::Status set_log_aside(const StateDir& state, int member, const base::Clock&
                           failure);
   if (!failure) return absl::OkStatus();
   return absl::InternalError(
-      absl::StrCat("cannot set ", folder.string(), " aside: ", failure.message()));
+      absl::StrCat("cannot rename ", folder.string(), ": ", failure.message()));
 }
 
 }  // namespace bookstore::platform

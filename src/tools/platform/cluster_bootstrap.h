@@ -14,26 +14,29 @@
 
 namespace bookstore::platform {
 
-// The order executors of a platform are one group, whose members are numbered like their processes.
-// The first founds it; the others are taken in, one after the other, each with all orders.
+// Forms the Raft cluster of order executors during `up`. Member IDs equal the process numbers.
+// Member 1 bootstraps the cluster; the others are added one at a time and replicate all orders.
 inline constexpr int kExecutorsMax = 5;
 inline constexpr int kExecutorsByDefault = 3;
 
-// "executor" is the first, then "executor-2" and so on.
+// Returns the process name of a member: "executor" for 1, then "executor-2" and so on.
 std::string executor_name(int member);
-// Has kept orders before.
+// Returns true if the member's data folder exists and is not empty.
 bool has_order_log(const StateDir& state, int member);
-// Whether this member waits to be taken in, when its folder is empty. Only the first of a platform
-// without any orders does not: a member that has lost its folder must not found a second group.
+// Returns true if the member, when its folder is empty, must wait to be added to the cluster. Only
+// member 1 may bootstrap, and only if no other member has data: a member that lost its folder must
+// not bootstrap a second cluster.
 bool executor_joins(const StateDir& state, int member);
 
-// Until the members 1 to `wanted` belong to the group and vote, and nobody else does. One sentence
-// when that cannot be: accepted orders are safe then, and the group works as it is.
+// Adds and removes members until the cluster consists of exactly the voters 1 to `target_size`.
+// Blocks. Returns Cancelled on a stop signal, or DeadlineExceeded with the last reason; in both
+// cases accepted orders are safe and the cluster keeps its current membership.
 absl::Status form_executor_group(const Endpoints& endpoints, int wanted, StopSignal& stop,
                                  const base::Clock& clock, base::Random& random,
                                  base::Deadline deadline);
 
-// The folder of a member that has left: it must not come back as it was.
+// Renames the data folder of a removed member to NAME.left-SECONDS, so that the member cannot
+// restart with its old state. Does nothing if the folder does not exist.
 absl::Status set_log_aside(const StateDir& state, int member, const base::Clock& clock);
 
 }  // namespace bookstore::platform

@@ -17,38 +17,41 @@ class Playground;
 
 inline constexpr char kPrivateDatabase[] = "private";
 
-// What `up` was told.
+// The command-line options of `up`.
 struct PlatformOptions {
   std::filesystem::path state = default_state_folder();
   uint16_t http_port = 8080;
-  int orchestrators = 1;                 // at http_port and those that follow
-  int executors = 0;                     // 0: as many as the state folder has; a new one gets three
-  int checkers = 1;                      // of verification and fraud detection, each
-  std::string database;                  // a URL or kPrivateDatabase; empty: as in the last run
+  int orchestrators = 1;  // on consecutive ports, starting at http_port
+  int executors = 0;  // 0: same as the previous run, or 3 for a new state folder
+  int checkers = 1;  // instances each of verification and fraud detection
+  std::string database;  // URL or kPrivateDatabase; empty: same as the previous run
   std::filesystem::path model;           // a sentence-transformers folder
-  bool own_model = false;                // the user's, not the pinned one
-  std::string precision = "fp32";        // of the model's layers, or int8
-  std::filesystem::path previous_model;  // answers until `model` has every vector; empty: none
-  bool default_state = true;             // the first platform of a machine takes the default ports
-  bool tls = false;  // between the processes, with certificates of the state folder
+  bool own_model = false;  // `model` is user-supplied, not the pinned model
+  std::string precision = "fp32";  // of the model's layers: fp32 or int8
+  std::filesystem::path previous_model;  // serves until `model` has all vectors; may be empty
+  bool default_state = true;  // true: try the default gRPC ports first
+  bool tls = false;  // mutual TLS between processes, with the state folder's certificates
   std::vector<std::string> allowed_origins = {"*"};
-  std::vector<std::string> trusted_proxies;  // beside this machine's own
-  std::filesystem::path failure_policy;      // empty: as in the last run
-  pid_t owner = 0;    // the platform stops when this process ends; 0: nobody's
-  bool play = false;  // its operators may break it
-  // With `play`: opens a door to the playground before the orchestrators start, and says what they
-  // are told of it (their --play). Closed by its owner before stop().
+  std::vector<std::string> trusted_proxies;  // in addition to the loopback addresses
+  std::filesystem::path failure_policy;  // empty: same as the previous run
+  pid_t owner = 0;  // the platform stops when this process exits; 0: no owner
+  bool play = false;  // enables fault injection
+  // Required if `play` is set. Called once before the orchestrators start; starts the fault
+  // injection server and returns the value for their --play option. The caller must shut the server
+  // down before Platform::stop().
   std::function<absl::StatusOr<std::string>(Playground&, const Endpoints&)> open_play;
 };
 
-// The URL of the operator's own PostgreSQL; empty: a private one. A plain `up` after a power cut
-// must not put a new database under executors that hold the orders of another.
+// Returns the URL of the external PostgreSQL, or "" for the embedded one. Without --database, the
+// choice of the previous run (`last`) applies: a plain `up` after a power failure must not attach a
+// new database to executors that hold the orders of another.
 std::string outside_database(const PlatformOptions& options, const Endpoints& last);
 
-// Those that hold for one run and that a shop would miss, as they are typed: "--checkers 2".
+// Returns the non-default options that do not carry over to the next run, in command-line form,
+// such as "--checkers 2".
 std::vector<std::string> options_of_one_run(const PlatformOptions& options);
 
-// Those of the last run that are not given now, with any value.
+// Returns the non-persistent options of the previous run that are not given now with any value.
 std::vector<std::string> options_left_out(const PlatformOptions& options, const Endpoints& last);
 
 }  // namespace bookstore::platform

@@ -9,18 +9,18 @@ namespace {
 using ::testing::ElementsAre;
 using ::testing::IsEmpty;
 
-TEST(PlatformOptions, AShopStaysWithItsDatabaseUntilAnotherIsNamed) {
+TEST(PlatformOptions, KeepsExternalDatabaseUnlessAnotherIsGiven) {
   const Endpoints last{.database = "postgresql://db1,db2/shop", .database_is_outside = true};
   EXPECT_EQ(outside_database({}, last), last.database);
   EXPECT_EQ(outside_database({.database = "postgresql://db3/shop"}, last), "postgresql://db3/shop");
   EXPECT_EQ(outside_database({.database = kPrivateDatabase}, last), "");
 }
 
-TEST(PlatformOptions, APrivateDatabaseIsStartedAndNotLookedForWhereItWas) {
+TEST(PlatformOptions, DoesNotTreatPreviousEmbeddedDatabaseAsExternal) {
   EXPECT_EQ(outside_database({}, {.database = "postgresql:///bookstore?host=/run/x"}), "");
 }
 
-TEST(PlatformOptions, WhatWasForgottenIsToldAndWhatWasChangedIsNot) {
+TEST(PlatformOptions, ReportsOmittedOptionsButNotChangedOnes) {
   const PlatformOptions before{.checkers = 2,
                                .tls = true,
                                .allowed_origins = {"https://shop.example"},

@@ -30,7 +30,7 @@ namespace bookstore::platform {
 namespace {
 
 constexpr base::DurationMs kDatabaseMs = 60'000;
-constexpr base::DurationMs kMigrationsMs = 900'000;  // one may write every book anew
+constexpr base::DurationMs kMigrationsMs = 900'000;  // a migration may rewrite every book
 constexpr base::DurationMs kServiceMs = 60'000;
 constexpr base::DurationMs kVectorsMs = 300'000;
 constexpr base::DurationMs kProbeMs = 1'000;
@@ -39,7 +39,7 @@ constexpr base::DurationMs kPortMs = 5'000;
 constexpr postgres::Statement kAnyBook{
     "SELECT EXISTS (SELECT FROM catalogue.published_books) AS any"};
 
-// Where the service was in the last run. The first of several is the one that was alone.
+// Returns the service's port in the previous run. "fraud" and "fraud-1" count as the same service.
 std::optional<uint16_t> port_before(const std::map<std::string, uint16_t>& last,
                                     const std::string& name) {
   for (const std::string& called :
@@ -60,7 +60,7 @@ absl::StatusOr<http::Response> ask_readyz(uint16_t port, const base::Clock& cloc
   return client.request("GET", "/readyz", {}, "", base::Deadline::after(clock, kProbeMs));
 }
 
-// What each check of /readyz that is not ready complains of, by its name.
+// Returns the failing checks of a /readyz response, keyed by check name.
 std::map<std::string, base::Trouble> troubles_of(const absl::StatusOr<http::Response>& readyz) {
   std::map<std::string, base::Trouble> troubles;
   const auto report = json::parse(readyz.ok() ? readyz->body : "");
@@ -75,7 +75,8 @@ std::map<std::string, base::Trouble> troubles_of(const absl::StatusOr<http::Resp
   return troubles;
 }
 
-// A shop that an operator has closed must come up all the same, or nobody could open it again.
+// Returns true if /readyz returns 200, or if it fails because of a breaker override and every check
+// has been run. A shop that an operator has closed must still start, or it could never be reopened.
 bool has_come_up(uint16_t port, const base::Clock& clock) {
   const auto readyz = ask_readyz(port, clock);
   if (readyz.ok() && readyz->status == 200) return true;
@@ -100,7 +101,7 @@ Platform::~Platform() {
 
 absl::Status Platform::start() {
   BOOKSTORE_RETURN_IF_ERROR(recall_last_run());
-  // Before there is a folder that a refused start would leave behind.
+  // Validate first, so that a rejected start does not leave a new state folder behind.
   BOOKSTORE_RETURN_IF_ERROR(check_policy());
   if (!std::filesystem::exists(state_.path())) BOOKSTORE_RETURN_IF_ERROR(check_http_ports());
   BOOKSTORE_RETURN_IF_ERROR(claim_state());
@@ -118,7 +119,8 @@ absl::Status Platform::recall_last_run() {
   // A missing or damaged file is written again; an unsupported format stops the start.
   if (absl::IsFailedPrecondition(stored.status())) return stored.status();
   const Endpoints last = stored.value_or(Endpoints{});
-  // Who chose a stricter one must not sell by ours after a power cut.
+  // Keep the previous policy file: a restart after a power failure must not replace a stricter
+  // policy with the default.
   endpoints_.failure_policy = options_.failure_policy.empty()
                                   ? last.failure_policy
                                   : std::filesystem::absolute(options_.failure_policy).string();
@@ -133,7 +135,7 @@ absl::Status Platform::check_policy() const {
   const auto policy = resilience::read_failure_policy(endpoints_.failure_policy_file());
   if (policy.ok()) return absl::OkStatus();
   return absl::InvalidArgumentError(base::str(policy.status().message()) +
-                                    "; mend it, or name another with --failure-policy FILE");
+                                    "; fix the file, or pass another with --failure-policy FILE");
 }
 
 absl::Status Platform::claim_state() {
@@ -156,7 +158,7 @@ absl::Status Platform::check_http_ports() const {
   const std::string several =
       options_.orchestrators == 1
           ? ""
-          : " (" + std::to_string(options_.orchestrators) + " ports from there on are needed)";
+          : " (" + std::to_string(options_.orchestrators) + " consecutive ports are needed)";
   if (last > 65'535)
     return absl::InvalidArgumentError("--http " + std::to_string(options_.http_port) +
                                       " is too high" + several);
@@ -180,13 +182,13 @@ absl::Status Platform::choose_endpoints() {
     promised.insert(endpoints_.http_port_of(instance));
   endpoints_.key_file = state_.key_file().string();
   endpoints_.admin_token_file = state_.admin_token_file().string();
-  // The last run's ports again where they are free: what people wrote down stays true.
+  // Reuse the previous run's ports if they are free, so that saved addresses stay valid.
   const auto last = read_endpoints(state_.endpoints());
   const int before = last.ok() ? last->executors() : 0;
   wanted_executors_ = options_.executors != 0 ? options_.executors
                       : before != 0           ? before
                                               : kExecutorsByDefault;
-  // Who is to leave the group must be there to be let go.
+  // Members that are about to be removed must also run, so they need ports too.
   const std::map<std::string, uint16_t> defaults = default_ports(
       {.executors = std::max(before, wanted_executors_), .checkers = options_.checkers});
   if (last.ok()) {
@@ -194,7 +196,7 @@ absl::Status Platform::choose_endpoints() {
   } else if (options_.default_state) {
     BOOKSTORE_ASSIGN_OR_RETURN(endpoints_.grpc, choose_ports(defaults, random_, promised));
     if (endpoints_.grpc != defaults)
-      console_.line("the default ports are taken; this platform uses free ones");
+      console_.line("the default ports are in use; using free ports instead");
   } else {
     BOOKSTORE_ASSIGN_OR_RETURN(endpoints_.grpc, choose_free_ports(defaults, random_, promised));
   }
@@ -229,9 +231,10 @@ absl::Status Platform::secure_transport() {
 absl::Status Platform::check_outside_database() {
   if (options_.database.empty())
     console_.line(
-        "the database is the last run's; '--database URL' or '--database private' changes that");
+        "using the previous run's database; to change it, pass '--database URL' or '--database private'");
   const base::Deadline deadline = base::Deadline::after(clock_, kDatabaseMs);
-  // First: a former primary misses its standby, too, and must not be helped to sell without it.
+  // Check the timeline first. A former primary also lacks its standby, and the standby check's
+  // advice to start without one would be wrong for it.
   BOOKSTORE_ASSIGN_OR_RETURN(
       timeline_watch_, TimelineWatch::start(endpoints_.database, state_.path(), clock_, deadline));
   BOOKSTORE_RETURN_IF_ERROR(check_standby(endpoints_.database, clock_, deadline));
@@ -303,15 +306,16 @@ absl::Status Platform::start_services() {
     }
     if (group.front().binary == "order_executor") BOOKSTORE_RETURN_IF_ERROR(form_group());
     for (const ServiceName& service : group) {
-      if (service.port != 0 && !endpoints_.grpc.contains(service.name)) continue;  // it has left
+      // removed from the cluster
+      if (service.port != 0 && !endpoints_.grpc.contains(service.name)) continue;
       BOOKSTORE_RETURN_IF_ERROR(wait_until_ready(service));
     }
   }
   return absl::OkStatus();
 }
 
-// A service listens elsewhere, and the network that can be cut stands at its port; an orchestrator
-// is told where to ask for faults.
+// Routes a gRPC service through the fault proxy, or gives an orchestrator the address of the fault
+// injection server.
 absl::Status Platform::make_breakable(const ServiceName& service, ChildSpec& child) {
   if (service.port == 0) {
     if (play_door_.empty()) {
@@ -323,7 +327,8 @@ absl::Status Platform::make_breakable(const ServiceName& service, ChildSpec& chi
   return stand_between(*play_network_, service, endpoints_, random_, child);
 }
 
-// Whoever starts after the executors is told of those that stay.
+// Forms the executor cluster and stops the removed members. Updates the endpoints, so that services
+// started later get only the remaining members.
 absl::Status Platform::form_group() {
   const int members = endpoints_.executors();
   const absl::Status formed =
@@ -336,7 +341,7 @@ absl::Status Platform::form_group() {
     std::erase(started_.back(), name);
     BOOKSTORE_RETURN_IF_ERROR(set_log_aside(state_, member, clock_));
     endpoints_.grpc.erase(name);
-    console_.line("the order executor goes on without " + name);
+    console_.line("removed " + name + " from the executor cluster");
   }
   return members == wanted_executors_ ? absl::OkStatus()
                                       : write_endpoints(state_.endpoints(), endpoints_);
@@ -353,7 +358,7 @@ void Platform::add_model_options(std::vector<std::string>& argv) const {
 void Platform::add_policy_options(const ServiceName& service,
                                   std::vector<std::string>& argv) const {
   if (service.binary != "orchestrator" && service.binary != "order_executor")
-    return;  // calls nobody
+    return;  // the other services make no outgoing calls
   argv.insert(argv.end(),
               {"--failure-policy", endpoints_.failure_policy_file(), "--failure-policy-copy",
                (state_.path() / (service.name + ".last-policy")).string()});
@@ -374,8 +379,8 @@ absl::Status Platform::wait_until_ready(const ServiceName& service) {
       base::Deadline::after(clock_, kServiceMs));
 }
 
-// Suggestions compute the vectors of new books after they start. A platform that is not through
-// after kVectorsMs is usable all the same: the rest goes on behind it.
+// Waits while the suggestions service embeds new books. A timeout is not an error: the platform is
+// usable and embedding continues in the background.
 absl::Status Platform::wait_for_vectors() {
   rpc::Client client({.peer = "suggestions", .addresses = {endpoints_.grpc_address("suggestions")}},
                      clock_, random_);
@@ -398,12 +403,12 @@ absl::Status Platform::wait_for_vectors() {
     }
     if (stop_.wait_ms(100)) return absl::CancelledError("stopped while starting");
   }
-  console_.line("not all books have a vector yet; suggestions go on computing them");
+  console_.line("some books have no vector yet; embedding continues in the background");
   return absl::OkStatus();
 }
 
 void Platform::write_status(const std::vector<ServiceView>& services) const {
-  // Best effort: on a full disk `status` shows old states, and the platform goes on.
+  // Best effort: on a full disk, `status` shows stale states and the platform keeps running.
   write_status_file(state_.status(), {.supervisor = getpid(),
                                       .services = services,
                                       .allowed_origins = options_.allowed_origins,
@@ -419,11 +424,11 @@ void Platform::introduce() {
       {{"readiness"}, {url + "/readyz"}},
       {{"metrics"}, {url + "/metrics"}}};
   if (has_pages() && options_.play)
-    rows.insert(rows.begin(), {{"break it"}, {url + "/console/break", terminal::Colour::kCyan}});
+    rows.insert(rows.begin(), {{"fault injection"}, {url + "/console/break", terminal::Colour::kCyan}});
   if (has_pages())
     rows.insert(rows.begin(),
-                {{{"the shop", terminal::Colour::kBold}, {url + "/", terminal::Colour::kCyan}},
-                 {{"its console"}, {url + "/console  token in " + endpoints_.admin_token_file}}});
+                {{{"shop", terminal::Colour::kBold}, {url + "/", terminal::Colour::kCyan}},
+                 {{"console"}, {url + "/console  token in " + endpoints_.admin_token_file}}});
   for (int instance = 2; instance <= endpoints_.orchestrators; ++instance)
     rows.push_back({{"HTTP API " + std::to_string(instance)},
                     {endpoints_.http_url(instance) + "/v1/books", terminal::Colour::kCyan}});
@@ -435,9 +440,9 @@ void Platform::introduce() {
                          endpoints_.metrics_address(service.name) + "/metrics"}});
   if (postgres_.has_value()) rows.push_back({{"PostgreSQL"}, {endpoints_.database}});
   rows.push_back({{"state"}, {state_.path().string()}});
-  console_.table({"what", "where"}, rows);
+  console_.table({"component", "address"}, rows);
   if (!left_out_.empty())
-    console_.line("the last run had " + absl::StrJoin(left_out_, " ") + "; this one has not");
+    console_.line("options of the previous run that are not set now: " + absl::StrJoin(left_out_, " "));
   const std::string switched_off =
       troubles_of(ask_readyz(endpoints_.http_port, clock_))["breakers"].reason;
   if (!switched_off.empty()) console_.line(switched_off);
@@ -450,7 +455,7 @@ void Platform::show_logs() {
 
 void Platform::stop() {
   if (supervisor_ == nullptr) return;
-  playground_.reset();  // whoever stands still could not stop
+  playground_.reset();  // resumes frozen processes, so that they can handle the stop signal
   for (; !started_.empty(); started_.pop_back()) supervisor_->stop(started_.back());
   play_network_.reset();
   supervisor_.reset();

@@ -25,20 +25,22 @@
 
 namespace bookstore::platform {
 
-// Everything that `up` runs. start() once, then stop(); one thread.
+// Starts and stops everything that `up` runs: the database, migrations and all services. Call
+// start() once, then stop(). `console` and `stop` must outlive it. Not thread-safe.
 class Platform {
  public:
   Platform(PlatformOptions options, terminal::Console& console, StopSignal& stop);
   ~Platform();
 
-  // From nothing to ready, saying each step. CANCELLED when the user stops it on the way; else one
-  // sentence about what is wrong. What has started by then, stop() ends.
+  // Starts all processes and blocks until they are ready, printing progress. Returns Cancelled on a
+  // stop signal, or another error with a message for the user. After an error, stop() stops the
+  // processes that have already started.
   absl::Status start();
-  // Prints where everything is.
+  // Prints the platform's URLs and addresses, and any start-up warnings.
   void introduce();
-  // The services' log goes to the terminal.
+  // Copies the services' log output to stdout from now on.
   void show_logs();
-  // In the reverse order of the start.
+  // Stops all processes in reverse start order. Idempotent; also called by the destructor.
   void stop();
 
  private:
@@ -74,16 +76,17 @@ class Platform {
   const base::SteadyMs started_ms_;
   std::optional<StateLock> lock_;
   Endpoints endpoints_;
-  std::vector<std::string> left_out_;  // options of the last run
+  std::vector<std::string> left_out_;  // given in the previous run but not in this one
   int wanted_executors_ = 1;
   std::optional<PrivatePostgres> postgres_;
-  std::unique_ptr<TimelineWatch> timeline_watch_;  // of an outside database
+  std::unique_ptr<TimelineWatch> timeline_watch_;  // only for an external database
   std::unique_ptr<LogBook> logs_;
   std::unique_ptr<Supervisor> supervisor_;
-  std::unique_ptr<PlayNetwork> play_network_;  // null, as the next one, unless options_.play
+  // This and the next field are null unless fault injection is enabled.
+  std::unique_ptr<PlayNetwork> play_network_;
   std::unique_ptr<Playground> playground_;
   std::string play_door_;
-  std::vector<std::vector<std::string>> started_;  // groups, in their order
+  std::vector<std::vector<std::string>> started_;  // service groups, in start order
 };
 
 }  // namespace bookstore::platform

@@ -17,12 +17,12 @@ namespace {
 constexpr uint16_t kExecutorPort = 7201;
 constexpr uint16_t kPortsBetweenCheckers = 10;
 
-// What a process is to the others, whichever of several it is.
+// Returns the service name without its instance number.
 std::string role_of(const ServiceName& service) {
   return service.name.substr(0, service.name.find('-'));
 }
 
-// One alone has no number.
+// Returns `count` instances of a service. A single instance has no number in its name.
 std::vector<ServiceName> instances(const std::string& role, const std::string& binary,
                                    uint16_t first_port, int count) {
   std::vector<ServiceName> all;
@@ -34,14 +34,14 @@ std::vector<ServiceName> instances(const std::string& role, const std::string& b
   return all;
 }
 
-// Of several instances each has a name of its own in vector clocks, and fraud detections tell one
-// another what they count.
+// Adds the flags for one of several checker instances: each needs its own vector clock name, and
+// fraud detection instances share their counters.
 void add_instance(const ServiceName& service, std::vector<std::string>& argv) {
   argv.insert(argv.end(), {"--clock-host", service.name});
   if (service.binary == "fraud_detection") argv.push_back("--shared-counters");
 }
 
-// What distinguishes one member of the order executor from the others.
+// Adds the Raft member ID, member list and cluster name of an order executor.
 void add_member(const ServiceName& service, const Endpoints& endpoints, const StateDir& state,
                 std::vector<std::string>& argv) {
   std::vector<std::string> members;
@@ -49,10 +49,10 @@ void add_member(const ServiceName& service, const Endpoints& endpoints, const St
     members.push_back(absl::StrCat(member, "=", endpoints.grpc_address(executor_name(member))));
   }
   argv.insert(argv.end(), {"--member", std::to_string(service.instance), "--members",
-                           absl::StrJoin(members, ","), "--group", state.short_name()});
+                           absl::StrJoin(members, ","), "--cluster", state.short_name()});
 }
 
-// Of which there may be several instances; each has the certificate of its role.
+// Adds the TLS settings. All instances of a service share the certificate of their role.
 void add_certificate(const ServiceName& service, const Endpoints& endpoints,
                      std::vector<std::string>& environment) {
   const auto files = certificate_files(endpoints.certificates, role_of(service));
@@ -94,8 +94,8 @@ std::map<std::string, uint16_t> default_ports(const ServiceCounts& counts) {
   return ports;
 }
 
-// An accepted order goes before a new one. Where all share the processors, a flood of shoppers
-// would else keep those waiting who have bought (docs/adr/0048-accepted-orders-go-first.md).
+// Checkers run at lower CPU priority, so that under overload new orders do not delay accepted ones
+// (docs/adr/0048-accepted-orders-go-first.md).
 constexpr int kChecksOrders = 8;
 
 ServiceSpec service_spec(const ServiceName& service, const Endpoints& endpoints,
@@ -103,7 +103,7 @@ ServiceSpec service_spec(const ServiceName& service, const Endpoints& endpoints,
   ServiceSpec spec{.name = service.name};
   spec.child.argv = {(binary_folder() / service.binary).string(), "--listen"};
   if (service.port == 0) {
-    // A browser may take either address of `localhost`, so both are served.
+    // A browser may resolve `localhost` to either loopback address, so listen on both.
     spec.child.argv.insert(spec.child.argv.end(),
                            {"localhost:" + std::to_string(endpoints.http_port_of(service.instance)),
                             "--clock-host", "orchestrator-" + std::to_string(service.instance)});
@@ -123,8 +123,8 @@ ServiceSpec service_spec(const ServiceName& service, const Endpoints& endpoints,
   if (!endpoints.certificates.empty()) add_certificate(service, endpoints, spec.child.environment);
   if (service.binary == "order_executor") {
     add_member(service, endpoints, state, spec.child.argv);
-    // The first founds the group once. When it loses its folder later and starts again, it must not
-    // found another beside those who have the orders, and accept new ones alone.
+    // Evaluated on every start. If member 1 loses its folder and restarts, it must join the
+    // existing cluster; otherwise it would bootstrap a second one and accept orders on its own.
     spec.more_arguments = [folder = state.path(), member = service.instance] {
       return executor_joins(StateDir(folder), member) ? std::vector<std::string>{"--join"}
                                                       : std::vector<std::string>{};

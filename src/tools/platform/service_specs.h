@@ -11,39 +11,44 @@
 
 namespace bookstore::platform {
 
-// One process of the platform: its name in commands and logs, its binary, its default gRPC port
-// (0: an orchestrator, which has none), and which of several it is, from 1.
+// One service process of the platform. This header defines which processes `up` runs, in which
+// order and with which arguments.
 struct ServiceName {
+  // used in commands and logs
   std::string name;
   std::string binary;
+  // default gRPC port; 0 for an orchestrator, which has none
   uint16_t port = 0;
+  // 1-based index among the instances of the service
   int instance = 1;
 };
 
-// As many may run behind one database and one executor on a machine.
+// Maximum number of orchestrators that share one database and executor cluster on a host.
 inline constexpr int kOrchestratorsMax = 8;
-// Of each kind; their default ports end where the executors' begin.
+// Maximum number of instances per checker, limited by the default ports below the executors'.
 inline constexpr int kCheckersMax = 8;
 
 struct ServiceCounts {
   int orchestrators = 1;
   int executors = 1;
-  int checkers = 1;  // of transaction verification and of fraud detection, each
+  int checkers = 1;  // instances each of transaction verification and fraud detection
 };
-// In groups that may start together: each group needs the ones before it. Stopped in reverse. One
-// orchestrator or checker is called `orchestrator`, `fraud`; several are `fraud-1` and so on.
+// Returns the services in start order. Those in one group may start concurrently, and each group
+// depends on the earlier ones. A single orchestrator or checker is named `orchestrator` or `fraud`;
+// multiple instances are named `fraud-1` and so on.
 std::vector<std::vector<ServiceName>> service_groups(const ServiceCounts& counts = {});
-// As many as these endpoints name.
+// Same, with the instance counts taken from `endpoints`.
 std::vector<std::vector<ServiceName>> service_groups(const Endpoints& endpoints);
-// service → default gRPC port.
+// Returns the default gRPC port of each service, keyed by name.
 std::map<std::string, uint16_t> default_ports(const ServiceCounts& counts = {});
 
-// How to start it: its own addresses and name as flags, all others and what belongs to the platform
-// as BOOKSTORE_… variables (a database URL may hold a password, and arguments are public).
+// Returns the supervisor's spec for `service`. Its own name and addresses are passed as flags. Peer
+// addresses and platform settings are passed as BOOKSTORE_* environment variables, because a
+// database URL may contain a password and arguments are visible to all users.
 ServiceSpec service_spec(const ServiceName& service, const Endpoints& endpoints,
                          const StateDir& state, const std::filesystem::path& model);
 
-// Host and port of the page that says 200 on /readyz once the service can work.
+// Returns the port on which the service serves /readyz.
 uint16_t readiness_port(const ServiceName& service, const Endpoints& endpoints);
 
 }  // namespace bookstore::platform

@@ -10,7 +10,7 @@
 namespace bookstore::platform {
 namespace {
 
-TEST(Services, TheFirstExecutorFoundsNoSecondGroupWhenItHasLostItsFolder) {
+TEST(Services, FirstExecutorJoinsExistingClusterAfterLosingItsFolder) {
   const std::filesystem::path folder =
       std::filesystem::temp_directory_path() / ("services_test." + std::to_string(getpid()));
   const StateDir state(folder);
@@ -19,7 +19,7 @@ TEST(Services, TheFirstExecutorFoundsNoSecondGroupWhenItHasLostItsFolder) {
   for (const auto& [name, port] : default_ports({.executors = 3})) endpoints.grpc[name] = port;
   const ServiceSpec first =
       service_spec({"executor", "order_executor", 7201, 1}, endpoints, state, "");
-  EXPECT_THAT(first.more_arguments(), testing::IsEmpty()) << "nobody has any orders";
+  EXPECT_THAT(first.more_arguments(), testing::IsEmpty()) << "no member has data yet";
 
   std::filesystem::create_directories(folder / "executor-2");
   std::ofstream(folder / "executor-2" / "promises") << "something";
@@ -41,13 +41,13 @@ class TwoCheckers : public ::testing::Test {
           return service_spec(service, endpoints_, StateDir(::testing::TempDir()), "");
       }
     }
-    ADD_FAILURE() << "there is no " << name;
+    ADD_FAILURE() << "unknown service " << name;
     return {};
   }
   Endpoints endpoints_;
 };
 
-TEST_F(TwoCheckers, EveryCallerIsToldOfBothInTheirOrder) {
+TEST_F(TwoCheckers, CallersGetBothAddressesInInstanceOrder) {
   EXPECT_EQ(endpoints_.checkers(), 2);
   const auto environment = spec_of("orchestrator").child.environment;
   EXPECT_THAT(environment,
@@ -56,7 +56,7 @@ TEST_F(TwoCheckers, EveryCallerIsToldOfBothInTheirOrder) {
                                      "BOOKSTORE_SUGGESTIONS=127.0.0.1:7103"}));
 }
 
-TEST_F(TwoCheckers, EachHasAClockOfItsOwnAndTheCertificateOfItsRole) {
+TEST_F(TwoCheckers, EachInstanceHasOwnClockHostAndRoleCertificate) {
   const ServiceSpec fraud = spec_of("fraud-2");
   const auto& argv = fraud.child.argv;
   EXPECT_THAT(argv, testing::Contains("127.0.0.1:7112"));
@@ -67,14 +67,14 @@ TEST_F(TwoCheckers, EachHasAClockOfItsOwnAndTheCertificateOfItsRole) {
   EXPECT_THAT(spec_of("verification-1").child.argv, testing::Contains("verification-1"));
 }
 
-TEST_F(TwoCheckers, WhoChecksNewOrdersGivesWayToWhoExecutesAcceptedOnes) {
+TEST_F(TwoCheckers, OnlyCheckersRunAtLowerPriority) {
   for (const char* name : {"verification-1", "fraud-2", "suggestions"})
     EXPECT_GT(spec_of(name).child.niceness, 0) << name;
   for (const char* name : {"inventory", "payment", "executor", "orchestrator"})
     EXPECT_EQ(spec_of(name).child.niceness, 0) << name;
 }
 
-TEST(Services, ACheckerThatIsAloneIsStartedAsItAlwaysWas) {
+TEST(Services, SingleCheckerGetsNoInstanceFlags) {
   Endpoints endpoints;
   endpoints.grpc = default_ports();
   EXPECT_EQ(endpoints.checkers(), 1);

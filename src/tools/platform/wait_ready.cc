@@ -5,12 +5,14 @@
 namespace bookstore::platform {
 namespace {
 
-// A starting process tells nobody when it is ready, so it is asked, this often.
+// Processes do not signal readiness, so they are polled at this interval.
 constexpr base::DurationMs kAskEveryMs = 25;
-// A server whose supervisor was killed is told so by the kernel and begins to stop at once.
+// Time for the server of a killed supervisor to begin its shutdown. It receives its parent-death
+// signal immediately.
 constexpr base::DurationMs kPredecessorMs = 3'000;
 
-// Nothing is started while another server runs on the same data.
+// Waits until the supervisor starts PostgreSQL, which it defers while another server is running on
+// the same data.
 absl::Status wait_for_turn(const PrivatePostgres& database, const Supervisor& supervisor,
                            StopSignal& stop, const base::Clock& clock, base::Deadline deadline) {
   const base::Deadline patience = base::Deadline::after(clock, kPredecessorMs);
@@ -19,7 +21,7 @@ absl::Status wait_for_turn(const PrivatePostgres& database, const Supervisor& su
     if (view.state != ServiceState::kWaiting || view.ends > 0) return absl::OkStatus();
     if (patience.passed(clock)) BOOKSTORE_RETURN_IF_ERROR(database.check_alone());
     if (deadline.passed(clock))
-      return absl::DeadlineExceededError("the database of the last run does not stop in time");
+      return absl::DeadlineExceededError("timed out waiting for the previous run's database to stop");
     if (stop.wait_ms(kAskEveryMs)) return absl::CancelledError("stopped while starting");
   }
 }
@@ -37,7 +39,7 @@ absl::Status wait_for_service(const std::string& service, const std::function<bo
                                            "): " + logs.failure_line(service));
     if (deadline.passed(clock))
       return absl::DeadlineExceededError(
-          service + " is not ready in time; its last words: " + logs.last_line(service));
+          service + " did not become ready in time; last log line: " + logs.last_line(service));
     if (stop.wait_ms(kAskEveryMs)) return absl::CancelledError("stopped while starting");
   }
 }

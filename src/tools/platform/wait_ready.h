@@ -13,12 +13,15 @@
 
 namespace bookstore::platform {
 
-// Asks `ready` until it says yes. CANCELLED when the user wants to stop; FAILED_PRECONDITION with
-// the service's error line if it exits instead; DEADLINE_EXCEEDED.
+// Polls `ready` until it returns true; used at start-up to wait for a supervised service. Returns
+// Cancelled on a stop signal, FailedPrecondition with the service's error line if it exits, or
+// DeadlineExceeded.
 absl::Status wait_for_service(const std::string& service, const std::function<bool()>& ready,
                               const Supervisor& supervisor, const LogBook& logs, StopSignal& stop,
                               const base::Clock& clock, base::Deadline deadline);
 
+// Waits until the embedded PostgreSQL accepts connections. Returns the errors of
+// wait_for_service(), and FailedPrecondition if another server is running on the same data.
 absl::Status wait_for_postgres(const PrivatePostgres& database, const Supervisor& supervisor,
                                const LogBook& logs, StopSignal& stop, const base::Clock& clock,
                                base::Deadline deadline);

@@ -1,17 +1,17 @@
 #pragma once
 
-// What others publish as tests of card numbers and postal codes: their questions and their answers,
-// as data. public_vectors_test.cc asks our rules.
+// Test vectors for card numbers and postal codes, published by other projects and by payment
+// providers. public_vectors_test.cc runs our rules on them.
 #include <array>
 
 namespace bookstore::transaction_verification {
 
 struct Vector {
   const char* question;
-  const char* answer;  // theirs
+  const char* answer;  // The result according to the source.
 };
 
-// braintree/credit-card-type (MIT), src/__tests__/index.ts: the one brand of a number or a prefix.
+// braintree/credit-card-type (MIT), src/__tests__/index.ts: the unique brand of a number or prefix.
 constexpr auto kBrands = std::to_array<Vector>({
     {"411", "visa"},
     {"4111111111111111", "visa"},
@@ -178,7 +178,7 @@ constexpr auto kBrands = std::to_array<Vector>({
     {"9", "none"},
 });
 
-// The same source, the lengths of a brand.
+// From the same source: the valid number lengths for a prefix.
 constexpr auto kLengths = std::to_array<Vector>({
     {"6304000000000000", "12 13 14 15 16 17 18 19"},
     {"305", "14 16 19"},
@@ -190,9 +190,9 @@ constexpr auto kLengths = std::to_array<Vector>({
     {"506100", "16 18 19"},
 });
 
-// Whole numbers: braintree/card-validator 10.0.4 (MIT), src/__tests__/card-number.ts; then
-// validatorjs/validator.js (MIT), test/validators.test.js, isCreditCard; then what Stripe, Adyen
-// and PayPal publish for tests.
+// Complete numbers, from braintree/card-validator 10.0.4 (MIT), src/__tests__/card-number.ts; then
+// validatorjs/validator.js (MIT), test/validators.test.js, isCreditCard; then the test numbers of
+// Stripe, Adyen and PayPal.
 constexpr auto kNumbers = std::to_array<Vector>({
     {"4012888888881881", "valid"},
     {"62123456789002", "valid"},
@@ -286,8 +286,8 @@ constexpr auto kNumbers = std::to_array<Vector>({
     {"2223000048400011", "valid"},
 });
 
-// card-validator, src/__tests__/expiration-date.ts, as years and months from now ("+1y"), and its
-// fixed ones; "now" is a day in November 2026.
+// card-validator, src/__tests__/expiration-date.ts: its fixed dates, and its relative dates ("+1y")
+// resolved for a day in November 2026.
 constexpr auto kExpiries = std::to_array<Vector>({
     {"10/2027", "valid"},
     {"11/2026", "valid"},
@@ -309,7 +309,7 @@ constexpr auto kExpiries = std::to_array<Vector>({
     {"02/20", "invalid"},
 });
 
-// card-validator, src/__tests__/cvv.ts: digits of a code for a brand with 3 or with 4.
+// card-validator, src/__tests__/cvv.ts: security code lengths for brands with 3 and 4 digits.
 constexpr auto kCodes = std::to_array<Vector>({
     {"visa 0", "invalid"},
     {"visa 1", "invalid"},
@@ -335,7 +335,7 @@ constexpr auto kNames = std::to_array<Vector>({
 
 struct PostalCodes {
   const char* country;
-  const char* valid;  // separated by commas
+  const char* valid;  // Comma-separated.
   const char* invalid;
 };
 

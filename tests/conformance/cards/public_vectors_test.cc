@@ -1,6 +1,5 @@
-// What others publish about cards and postal codes, judged by our rules. Where we differ the README
-// of src/services/transaction_verification says why, in a table that this test reads: every
-// difference is in it, every row is a difference.
+// Runs our card and postal code rules on published test vectors. The differences must be exactly
+// those that the table in src/services/transaction_verification/README.md lists and explains.
 #include "tests/conformance/cards/public_vectors.h"
 
 #include <gtest/gtest.h>
@@ -20,8 +19,9 @@
 namespace bookstore::transaction_verification {
 namespace {
 
-// Of a number or of its beginning: what is no brand's yet may still become the one brand, of those
-// that the source knows (Troy is none), whose prefixes begin like this.
+// Returns the brand of a number or prefix. If no range matches, returns the only brand with a range
+// that starts with the prefix, or "none". That fallback considers only the brands in the source's
+// vectors, which excludes Troy.
 std::string brand_of(const std::string& number) {
   if (const IinRange* range = find_iin_range(number)) return std::string(range->brand->name);
   std::set<std::string_view> known, possible;
@@ -120,13 +120,13 @@ std::set<Deviation> written_down() {
     if (!inside || !line.starts_with("| `")) continue;
     const auto row = cells(line);
     EXPECT_EQ(row.size(), 4u) << line;
-    EXPECT_GT(row.back().size(), 20u) << "a reason: " << line;
+    EXPECT_GT(row.back().size(), 20u) << "the row needs a reason: " << line;
     deviations.insert({row[0], row[1], row[2]});
   }
   return deviations;
 }
 
-TEST(PublicVectors, WeAgreeButWhereTheReadmeSaysWhyNot) {
+TEST(PublicVectors, DeviationsMatchReadmeTable) {
   std::set<Deviation> found;
   size_t count = 0;
   const auto compare = [&](const std::string& kind, const auto& vectors, auto judge) {
@@ -165,12 +165,13 @@ TEST(PublicVectors, WeAgreeButWhereTheReadmeSaysWhyNot) {
         << " | is not in the README |";
   }
   for (const Deviation& deviation : expected) {
-    EXPECT_TRUE(found.contains(deviation)) << deviation.what << " is no deviation any more";
+    EXPECT_TRUE(found.contains(deviation)) << deviation.what << " is in the README but no longer deviates";
   }
 }
 
-// validator.js groups its Mastercard pattern wrongly, so that isCreditCard takes these two.
-TEST(PublicVectors, ADefectOfOthersIsNotOurs) {
+// isCreditCard of validator.js accepts these two numbers because its Mastercard regex is
+// misgrouped.
+TEST(PublicVectors, RejectsNumbersThatValidatorJsWronglyAccepts) {
   for (const char* number : {"51003", "5500000000000000000000004"}) {
     EXPECT_TRUE(luhn_valid(number));
     EXPECT_EQ(number_verdict(number), "invalid") << number;

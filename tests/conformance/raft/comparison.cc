@@ -27,7 +27,7 @@ std::string without_log_lines(const std::string& output) {
   for (std::string line; std::getline(in, line);) {
     if (!is_log_line(line)) kept += line + "\n";
   }
-  // "ok" stands for no output at all: what logged and did nothing else is that too.
+  // The scripts print "ok" for empty output, so output with only log lines is equivalent to it.
   return kept.empty() ? "ok\n" : kept;
 }
 
@@ -51,8 +51,8 @@ std::string first_difference(const std::string& expected, const std::string& got
     if (!more_left && !more_right) return {};
     if (more_left == more_right && a == b) continue;
     return "line " + std::to_string(number) + ": expected " +
-           (more_left ? "'" + a + "'" : "no more") + ", got " +
-           (more_right ? "'" + b + "'" : "no more");
+           (more_left ? "'" + a + "'" : "end of output") + ", got " +
+           (more_right ? "'" + b + "'" : "end of output");
   }
 }
 

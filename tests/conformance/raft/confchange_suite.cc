@@ -34,7 +34,7 @@ class ConfchangeSuite final : public Suite {
   }
 
   raft::Tracker tracker_{raft::Inflights(10, 0)};
-  raft::Index last_index_ = 0;  // each command sees one more entry
+  raft::Index last_index_ = 0;  // Incremented by each command, as in etcd's harness.
 };
 
 }  // namespace

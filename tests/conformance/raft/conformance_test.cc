@@ -1,5 +1,5 @@
-// etcd-raft's own scripts judge src/lib/raft. They lie beside the project and are no part of it:
-// where they are absent there is nothing to run.
+// Runs etcd-io/raft's test scripts against src/lib/raft. The scripts are not part of this
+// repository, and the test is skipped if they are absent.
 #include <sstream>
 
 #include "gtest/gtest.h"
@@ -9,7 +9,7 @@
 namespace bookstore::raft_conformance {
 namespace {
 
-TEST(Conformance, EveryScriptAgrees) {
+TEST(Conformance, AllEtcdScriptsPass) {
   const auto folder = default_folder(BOOKSTORE_SOURCE_DIR);
   if (!std::filesystem::exists(folder)) GTEST_SKIP() << "no scripts in " << folder;
   const Results results = run_folder(folder);
@@ -18,7 +18,7 @@ TEST(Conformance, EveryScriptAgrees) {
   EXPECT_TRUE(results.all_passed()) << table.str();
 }
 
-TEST(Conformance, AnAbsentFolderHasNothingToRun) {
+TEST(Conformance, MissingFolderYieldsNoResults) {
   EXPECT_TRUE(run_folder("/nonexistent/etcd-raft").files.empty());
 }
 

@@ -24,7 +24,7 @@ void Group::add(size_t count, raft::Options options, const raft::Snapshot& snaps
     if (snapshot.at.index > 0) {
       added->storage->newest = std::make_shared<raft::Snapshot>(snapshot);
       const bool fresh = added->storage->install(added->storage->newest);
-      BOOKSTORE_CHECK(fresh, "a new storage with a snapshot");
+      BOOKSTORE_CHECK(fresh, "new storage rejected the initial snapshot");
     }
     added->node = std::make_unique<raft::Node>(options, *added->storage, random_);
     members_.push_back(std::move(added));

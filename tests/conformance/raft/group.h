@@ -11,15 +11,15 @@
 
 namespace bookstore::raft_conformance {
 
-// Storage whose snapshot is always the newest state of its node.
+// Storage whose snapshot always reflects the node's latest applied state.
 class ScriptStorage final : public raft::MemoryStorage {
  public:
   raft::SnapshotPtr snapshot() const override { return newest; }
   raft::SnapshotPtr newest = std::make_shared<raft::Snapshot>();
 };
 
-// A node with its storage, its state machine (which appends what it applies) and the work of its
-// storage threads.
+// A node with its storage and the queues of its storage threads. Its state machine concatenates the
+// applied payloads in ScriptStorage::newest.
 struct Member {
   std::unique_ptr<ScriptStorage> storage;
   std::unique_ptr<raft::Node> node;
@@ -27,27 +27,27 @@ struct Member {
   std::deque<raft::Message> apply_work;
 };
 
-// Some nodes and the messages between them; nothing happens unless it is called for. What happens
-// is told to `out`, in the words of etcd-raft's scripts.
+// Cluster is the set of nodes and in-flight messages that an interaction script drives step by
+// step. It appends a trace to `*out` in the format of etcd's scripts. Not thread-safe.
 class Group {
  public:
   explicit Group(std::string* out) : out_(out) {}
 
   size_t size() const { return members_.size(); }
   Member& member(raft::NodeId id) { return *members_.at(id - 1); }
-  // Adds `count` members with the next ids. A snapshot with an index starts them there.
+  // Adds `count` members with consecutive ids. They start from `snapshot` if its index is not 0.
   void add(size_t count, raft::Options options, const raft::Snapshot& snapshot);
 
   void process_ready(raft::NodeId id);
   void process_append_thread(raft::NodeId id);
   void process_apply_thread(raft::NodeId id);
-  // Delivers what is for `to`, or drops it (then never what is local); of one type where it is
-  // given. How many messages.
+  // Delivers the messages addressed to `to`, or drops the non-local ones if `drop` is set. A
+  // non-empty `type` selects one message type. Returns the number of messages.
   size_t deliver(raft::NodeId to, bool drop, const std::string& type);
   bool has_messages(raft::NodeId to) const;
-  // Until none of `ids` has anything to do. False when it never ends.
+  // Runs until none of `ids` has work left. Returns false if the round limit is reached first.
   bool stabilize(const std::vector<raft::NodeId>& ids);
-  // Runs `what` with its lines indented under "> id title".
+  // Runs `body` and indents its output under the heading "> id title".
   void section(raft::NodeId id, const std::string& title, const std::function<void()>& what);
   void send(raft::Message message) { network_.push_back(std::move(message)); }
 

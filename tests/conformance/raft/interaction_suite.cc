@@ -1,4 +1,4 @@
-// The commands of etcd-raft's interaction scripts, over a Group.
+// Implements the commands of etcd-io/raft's interaction scripts on a Cluster.
 #include <algorithm>
 #include <cctype>
 #include <functional>
@@ -50,7 +50,7 @@ class InteractionSuite final : public Suite {
     } else if (!names_unknown_nodes(command)) {
       (this->*found->second)(command);
     }
-    // The highest level silences everything but errors.
+    // Log level NONE suppresses all output except errors.
     const std::string& level = level_during_.empty() ? level_ : level_during_;
     if (level == kQuiet) out_.clear();
     out_ += error_;
@@ -68,7 +68,8 @@ class InteractionSuite final : public Suite {
     if (command.name == "add-nodes" || command.name == "propose") return false;
     size_t checked = 0;
     for (const uint64_t id : command.numbers()) {
-      // compact's second number is an index; messages may be dropped for nodes that are to come.
+      // The second number of `compact` is an index. The ids in drop= are not checked, because they
+      // may refer to nodes that are added later.
       if (command.name == "compact" && checked++ == 1) break;
       if (id == 0 || id > group_.size()) error_ = "no node " + std::to_string(id);
     }
@@ -98,7 +99,7 @@ class InteractionSuite final : public Suite {
   }
 
   void report(raft::StepResult result) {
-    // A refused change is logged there, and an empty entry takes its place.
+    // etcd only logs a rejected configuration change and appends an empty entry instead.
     if (result != raft::StepResult::kOk && result != raft::StepResult::kConfChangeRefused) {
       error_ = name_of(result);
     }
@@ -125,11 +126,11 @@ class InteractionSuite final : public Suite {
     const bool bootstrap = snapshot.at.index > 0 || !snapshot.config.voters.empty() ||
                            !snapshot.config.learners.empty() || !snapshot.data.empty();
     if (numbers.size() != 1 || group_.size() + numbers.front() > kNodesMax) {
-      error_ = "add-nodes needs a small number";
+      error_ = "add-nodes needs one count; the limit is 64 nodes";
     } else if (bootstrap && snapshot.at.index <= 1) {
       error_ = "index must be specified as > 1 due to bootstrap";
     }
-    options.id = 1;  // each gets its own
+    options.id = 1;  // Placeholder for validation; Cluster::add() assigns the real ids.
     if (error_.empty()) error_ = options.problem();
     if (!error_.empty()) return;
     if (bootstrap) snapshot.at.term = 1;
@@ -215,7 +216,7 @@ class InteractionSuite final : public Suite {
     if (command.arguments.size() == 1) level_ = upper(command.arguments.front().key);
   }
 
-  // One node is shown alone, several each under its name.
+  // Runs `process` on each node in the command. With several nodes, each gets its own heading.
   void each_named(const Command& command, const char* title,
                   void (Group::*process)(raft::NodeId id)) {
     const std::vector<raft::NodeId> ids = command.numbers();
@@ -336,7 +337,7 @@ class InteractionSuite final : public Suite {
 
   void stabilize(const Command& command) {
     if (const auto level = command.value("log-level")) level_during_ = upper(*level);
-    if (!group_.stabilize(named_or_all(command))) error_ = "never becomes quiet";
+    if (!group_.stabilize(named_or_all(command))) error_ = "cluster did not stabilize";
   }
 
   void status(const Command& command) {
@@ -368,7 +369,7 @@ class InteractionSuite final : public Suite {
   std::string out_;
   std::string error_;
   std::string level_ = "DEBUG";
-  std::string level_during_;  // of this command only
+  std::string level_during_;  // Overrides level_ for the current command.
   Group group_{&out_};
 };
 

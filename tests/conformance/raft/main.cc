@@ -1,4 +1,4 @@
-// ./bookstore conformance raft: replays etcd-raft's scripts against src/lib/raft.
+// Entry point of `./bookstore conformance raft`, which replays etcd's scripts against src/lib/raft.
 #include <cstring>
 #include <iostream>
 
@@ -10,16 +10,16 @@ namespace {
 constexpr const char* kUsage =
     R"(usage: ./bookstore conformance raft [--data FOLDER] [--json] [FILE…]
 
-Replays the data-driven scripts of etcd-io/raft against src/lib/raft and compares what they say about
-messages, entries, hard and soft state, roles, logs and progress. Lines that the Go library logs
-are its own wording and are left out.
+Replays the data-driven scripts of etcd-io/raft against src/lib/raft and compares the resulting
+messages, entries, hard and soft state, roles, logs and progress. The Go library's log lines
+are ignored.
 
   --data FOLDER  a folder with quorum/, confchange/ and interaction/ (default:
                  $BOOKSTORE_RAFT_CONFORMANCE, or ../shared/conformance/etcd-raft beside the project)
-  --json         the table for programs
-  FILE           these scripts only
+  --json         print the results as JSON
+  FILE           run only these scripts
 
-exits 0 when everything agrees, 1 on any difference, 2 when there is nothing to run
+Exit status: 0 if all commands match, 1 on any difference, 2 on a usage error or without scripts.
 )";
 
 int usage_error(const std::string& what) {
@@ -59,7 +59,7 @@ int main(int argc, char** argv) {
   if (files.empty()) results = run_folder(folder);
   if (results.files.empty()) {
     std::cerr << "conformance raft: no scripts in " << folder.string()
-              << "; --data FOLDER names a copy of etcd-raft's testdata\n";
+              << "; use --data FOLDER to point to a copy of etcd-raft's testdata\n";
     return 2;
   }
   (json ? print_json : print_table)(results, std::cout);

@@ -15,7 +15,8 @@ std::vector<raft::NodeId> ids_of(const Argument* argument) {
   return ids;
 }
 
-// The values of `key` go to the ids of cfg, then to those of cfgj that cfg has not.
+// Assigns the values of `key` to the ids in cfg, then to the ids that are only in cfgj. "_" means
+// no value.
 std::map<raft::NodeId, std::string> answers_of(const Command& command, std::string_view key) {
   std::vector<raft::NodeId> ids = ids_of(command.find("cfg"));
   for (const raft::NodeId id : ids_of(command.find("cfgj"))) {
@@ -34,7 +35,7 @@ class QuorumSuite final : public Suite {
   std::string run(const Command& command) override {
     const raft::JointVoters joint{raft::NodeSet(ids_of(command.find("cfg"))),
                                   raft::NodeSet(ids_of(command.find("cfgj")))};
-    // Without cfgj the plain majority is asked, so that both are judged.
+    // Without cfgj, call the majority functions directly so that both variants are tested.
     const bool plain = command.find("cfgj") == nullptr;
     if (command.name == "committed") {
       const auto answers = answers_of(command, "idx");
@@ -58,7 +59,7 @@ class QuorumSuite final : public Suite {
     return "unknown command";
   }
 
-  // The last line is the verdict; the bars above it are a drawing of the question.
+  // Only the last line holds the result. The lines above it are a bar chart of the input.
   std::string significant(const std::string& output) const override {
     std::string line = last_line(output);
     constexpr std::string_view kEmpty = "<empty majority quorum>";

@@ -6,9 +6,9 @@
 
 namespace bookstore::raft_conformance {
 
-// A table for people: file, commands, passed, first difference; a total below.
+// Prints conformance results as a table (file, commands, passed, first difference) with a total.
 void print_table(const Results& results, std::ostream& out);
-// The same for programs.
+// Prints the same results as JSON.
 void print_json(const Results& results, std::ostream& out);
 
 }  // namespace bookstore::raft_conformance

@@ -23,7 +23,7 @@ std::vector<std::string_view> lines_of(std::string_view text) {
   return lines;
 }
 
-// Splits at blanks outside parentheses.
+// Splits at whitespace outside parentheses.
 std::vector<std::string> words_of(std::string_view line) {
   std::vector<std::string> words;
   std::string word;
@@ -99,7 +99,7 @@ class Parser {
     return true;
   }
 
-  // A line that ends in a backslash goes on in the next one.
+  // Reads the command line. A trailing backslash continues it on the next line.
   void read_directive(Command* command) {
     std::string line;
     for (bool more = true; more && at_ < lines_.size();) {
@@ -114,7 +114,7 @@ class Parser {
     }
   }
 
-  // The long form: blank lines belong to the output until two fences follow each other.
+  // Reads fenced output, which may contain blank lines and ends with two consecutive "----" lines.
   void read_fenced(Command* command) {
     ++at_;
     while (at_ < lines_.size() && !(trim(lines_[at_]) == "----" && at_ + 1 < lines_.size() &&

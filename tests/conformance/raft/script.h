@@ -9,31 +9,34 @@
 
 namespace bookstore::raft_conformance {
 
-// key, key=value or key=(a, b)
+// Parser for the data-driven test format of etcd-io/raft.
+//
+// Argument is one of `key`, `key=value` or `key=(a, b)`.
 struct Argument {
   std::string key;
   std::vector<std::string> values;
 };
 
-// One block of a data-driven script: a command line, input lines, "----", the expected output.
+// Command is one block of a script: a command line, input lines, "----" and the expected output.
 struct Command {
-  int line = 0;  // of the command, from 1
+  int line = 0;  // 1-based line number of the command.
   std::string name;
   std::vector<Argument> arguments;
   std::string input;
-  std::string expected;  // lines, each ended by \n
+  std::string expected;  // Each line ends with \n.
 
   const Argument* find(std::string_view key) const;
-  // The value of key=value; nothing when it is absent or has not exactly one value.
+  // Returns the value of `key`, or nullopt if it is absent or does not have exactly one value.
   std::optional<std::string> value(std::string_view key) const;
   bool flag(std::string_view key) const { return value(key) == "true"; }
-  // The arguments that are bare numbers, in order: the nodes of most commands.
+  // Returns the arguments that are bare numbers, in order. For most commands they are node ids.
   std::vector<uint64_t> numbers() const;
 };
 
 std::optional<uint64_t> to_number(std::string_view text);
 
-// What cannot be read ends the list with a command whose name is empty and whose input says why.
+// Parses a script. On a syntax error, the last command has an empty name and the error message as
+// its input.
 std::vector<Command> parse_script(std::string_view text);
 
 }  // namespace bookstore::raft_conformance

@@ -11,7 +11,7 @@ using ::testing::ElementsAre;
 using ::testing::IsEmpty;
 using ::testing::SizeIs;
 
-TEST(Script, ABlockHasACommandItsInputAndItsOutput) {
+TEST(Script, ParsesCommandInputAndExpectedOutput) {
   const auto commands = parse_script(
       "# a comment\n"
       "\n"
@@ -35,7 +35,7 @@ TEST(Script, ABlockHasACommandItsInputAndItsOutput) {
   EXPECT_EQ(commands[1].expected, "> 1 handling Ready\n  <empty Ready>\n");
 }
 
-TEST(Script, ListsMayHoldBlanksAndNothing) {
+TEST(Script, ParsesListsWithSpacesAndEmptyLists) {
   const auto commands = parse_script("committed cfg=(1, 2) idx=(_,_) none=()\n----\n0\n");
   ASSERT_THAT(commands, SizeIs(1));
   EXPECT_THAT(commands[0].find("cfg")->values, ElementsAre("1", "2"));
@@ -44,7 +44,7 @@ TEST(Script, ListsMayHoldBlanksAndNothing) {
   EXPECT_EQ(commands[0].find("absent"), nullptr);
 }
 
-TEST(Script, TheFencedFormKeepsBlankLinesAndALongCommandGoesOn) {
+TEST(Script, ParsesFencedOutputAndLineContinuation) {
   const auto commands = parse_script(
       "add-nodes 3 \\\n  voters=(1,2,3)\n----\n----\nfirst\n\nsecond\n----\n----\n\nstatus "
       "1\n----\nok\n");
@@ -54,23 +54,23 @@ TEST(Script, TheFencedFormKeepsBlankLinesAndALongCommandGoesOn) {
   EXPECT_EQ(commands[1].name, "status");
 }
 
-TEST(Script, ACommandWithoutAFenceIsReported) {
+TEST(Script, ReportsMissingSeparator) {
   const auto commands = parse_script("campaign 1\nok\n");
   ASSERT_THAT(commands, SizeIs(1));
   EXPECT_EQ(commands[0].name, "");
   EXPECT_EQ(commands[0].input, "no ---- after the command campaign");
 }
 
-TEST(Comparison, LogLinesDoNotCountAndAnOutputOfNothingElseIsOk) {
+TEST(Comparison, IgnoresLogLinesAndTreatsEmptyOutputAsOk) {
   EXPECT_EQ(without_log_lines("INFO 1 became leader\n"), "ok\n");
   EXPECT_EQ(without_log_lines("> 1 receiving messages\n  INFO 1 became follower\n  1->2 MsgApp\n"),
             "> 1 receiving messages\n  1->2 MsgApp\n");
 }
 
-TEST(Comparison, TheFirstDifferenceNamesItsLine) {
+TEST(Comparison, FirstDifferenceReportsLineNumber) {
   EXPECT_EQ(first_difference("a\nb\n", "a\nb\n"), "");
   EXPECT_EQ(first_difference("a\nb\n", "a\nc\n"), "line 2: expected 'b', got 'c'");
-  EXPECT_EQ(first_difference("a\nb\n", "a\n"), "line 2: expected 'b', got no more");
+  EXPECT_EQ(first_difference("a\nb\n", "a\n"), "line 2: expected 'b', got end of output");
 }
 
 }  // namespace

@@ -7,21 +7,21 @@
 
 namespace bookstore::raft_conformance {
 
-// Runs the commands of one file in order, keeping state between them.
+// Suite executes the commands of one conformance script in order, keeping state between them.
 class Suite {
  public:
   virtual ~Suite() = default;
-  // The output of the command, in the shape of the script.
+  // Executes `command` and returns its output in the script's format.
   virtual std::string run(const Command& command) = 0;
-  // What of an output counts; applied to both sides before they are compared.
+  // Returns the part of `output` that is compared. Applied to both expected and actual output.
   virtual std::string significant(const std::string& output) const = 0;
 };
 
-// majorities and joint majorities: commit index and vote.
+// Tests commit indexes and vote results of majority and joint quorums.
 std::unique_ptr<Suite> make_quorum_suite();
-// The algebra of configuration changes.
+// Tests raft::Changer.
 std::unique_ptr<Suite> make_confchange_suite();
-// Nodes, their storage and the network between them.
+// Tests complete nodes with storage and a simulated network.
 std::unique_ptr<Suite> make_interaction_suite();
 
 }  // namespace bookstore::raft_conformance

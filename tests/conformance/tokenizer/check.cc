@@ -23,7 +23,8 @@ using embedding::SpecialTokens;
 using embedding::TokenizerOptions;
 
 constexpr int kSomethingIsWrong = 2;
-// How many of the lines the other settings, and each vocabulary of our own making, get.
+// Each alternative setting and each generated vocabulary is tested on 1/kSampleDivisor of the
+// lines.
 constexpr uint64_t kSliceOf = 50;
 constexpr size_t kOwnVocabularies = 3;
 constexpr char32_t kCodePoints = 0x110000;
@@ -44,7 +45,7 @@ struct Findings {
   }
 };
 
-// Collects what one comparison finds after another.
+// Accumulates the results of successive comparisons. Skips the rest after the first error.
 class Collector {
  public:
   Collector(TokenizerComparison& comparison, Findings& findings)
@@ -72,7 +73,7 @@ class Collector {
   absl::Status status_;
 };
 
-// Alone, inside a word, between words.
+// The text that surrounds a code point under test.
 struct Context {
   const char* name;
   const char* before;
@@ -105,7 +106,7 @@ void compare_lines(Collector& collector, const TokenizerTexts& texts, size_t len
                    uint64_t lines) {
   const auto line = [&](uint64_t number) { return std::optional(texts.text(number)); };
   collector.compare("generated lines", {.length_max = length_max}, lines, line);
-  collector.compare("the same, special tokens as text",
+  collector.compare("generated lines, special tokens as text",
                     {.specials = SpecialTokens::kAsText, .length_max = length_max}, lines,
                     [&](uint64_t number) -> std::optional<std::string> {
                       std::string text = texts.text(number);
@@ -115,7 +116,7 @@ void compare_lines(Collector& collector, const TokenizerTexts& texts, size_t len
   for (unsigned bits = 0; bits < 8; ++bits) {
     const TokenizerOptions options{
         .spaces_cjk = (bits & 1) == 0, .strips_accents = (bits & 2) == 0, .lowers_case = bits < 4};
-    // Short, so that the cut falls everywhere.
+    // A short limit exercises truncation at many positions.
     collector.compare(describe(options), {.options = options, .length_max = 24}, lines / kSliceOf,
                       [&, first = lines + bits * lines](uint64_t number) {
                         return std::optional(texts.text(first + number));
@@ -123,7 +124,7 @@ void compare_lines(Collector& collector, const TokenizerTexts& texts, size_t len
   }
 }
 
-// A folder that goes with it.
+// A temporary folder that the destructor removes.
 class TemporaryFolder {
  public:
   TemporaryFolder() {
@@ -142,7 +143,8 @@ class TemporaryFolder {
   fs::path path_;
 };
 
-// A tenth of the tokens, so that words fall apart in other places, or not at all.
+// Keeps a tenth of the tokens and about half of the short ones, so that words split differently or
+// become [UNK].
 std::vector<std::string> thin_out(const std::vector<std::string>& tokens, uint64_t seed) {
   std::mt19937_64 engine(seed);
   std::vector<std::string> kept = {"[PAD]", "[UNK]", "[CLS]", "[SEP]", "[MASK]"};
@@ -169,7 +171,7 @@ class Check {
     BOOKSTORE_RETURN_IF_ERROR(compare_model(tokens, use.options, findings));
     for (size_t i = 0; i < kOwnVocabularies; ++i) {
       BOOKSTORE_RETURN_IF_ERROR(compare_own(thin_out(tokens, options_.seed + i),
-                                            absl::StrCat("lines, vocabulary of ours ", i + 1),
+                                            absl::StrCat("lines, generated vocabulary ", i + 1),
                                             findings));
     }
     return findings;
@@ -226,7 +228,7 @@ void tell(const CheckTokenizerOptions& options, const Findings& findings) {
                      kind.differences == 0 ? terminal::Colour::kGreen : terminal::Colour::kRed},
                     {terminal::format_duration(kind.elapsed_ms)}});
   }
-  console.table({"texts", "compared", "different", "took"}, rows);
+  console.table({"texts", "compared", "different", "duration"}, rows);
   for (size_t i = 0; i < findings.differences.size() && i < options.shown_max; ++i) {
     const TokenizerDifference& difference = findings.differences[i];
     console.line(absl::StrCat("\n", difference.what, ": ", escape_text(difference.text),
@@ -234,7 +236,7 @@ void tell(const CheckTokenizerOptions& options, const Findings& findings) {
                               absl::StrJoin(difference.theirs, " ")));
   }
   console.line(absl::StrCat(findings.texts(), " texts, ", findings.different(),
-                            " different; --seed ", options.seed, " makes the same lines again"));
+                            " different; --seed ", options.seed, " reproduces these lines"));
 }
 
 json::Array to_json(const std::vector<embedding::TokenId>& ids) {

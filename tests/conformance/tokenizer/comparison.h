@@ -14,12 +14,14 @@
 
 namespace bookstore::conformance {
 
+// A text for which our tokenizer and the reference return different ids.
 struct TokenizerDifference {
-  std::string what;  // the kind of text, and how it was encoded
+  std::string what;  // The kind of text and the settings used.
   std::string text;
   std::vector<embedding::TokenId> ours, theirs;
 };
 
+// Totals for one kind of text.
 struct ComparedTexts {
   std::string what;
   uint64_t texts = 0;
@@ -27,14 +29,16 @@ struct ComparedTexts {
   int64_t elapsed_ms = 0;
 };
 
-// Feeds the same texts to both tokenizers of a vocabulary, in batches: while the reference works on
-// one, ours does too. Differences are counted, and the first few of all kinds kept. One thread.
+// Runs the same texts through our tokenizer and the reference, with the same vocabulary. The two
+// process each batch concurrently. Counts all differences and keeps the first 1,000. Not
+// thread-safe.
 class TokenizerComparison {
  public:
   // Called after every batch.
   using Tick = std::function<void(const base::Progress&)>;
 
-  // `options` and `length_max` are the model's own. `reference` has the same vocabulary.
+  // `options` and `length_max` are the model's defaults. `reference` must use the same vocabulary.
+  // `reference` and `clock` must outlive this object.
   TokenizerComparison(std::vector<std::string> tokens, const embedding::TokenizerOptions& options,
                       size_t length_max, ReferenceTokenizer& reference, const base::Clock& clock,
                       Tick tick)
@@ -45,8 +49,9 @@ class TokenizerComparison {
         clock_(clock),
         tick_(std::move(tick)) {}
 
-  // `text` gives text number n of `count`; an empty optional is left out.
+  // Returns the text with the given index, or nullopt to skip that index.
   using Texts = std::function<std::optional<std::string>(uint64_t number)>;
+  // Compares the texts with indices 0 to `count` - 1. Returns an error if the reference fails.
   absl::StatusOr<ComparedTexts> compare(const std::string& what, TokenizerCall call, uint64_t count,
                                         const Texts& text);
 

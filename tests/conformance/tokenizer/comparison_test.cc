@@ -9,7 +9,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// Answers every text with "[CLS] a [SEP]", whatever it is.
+// A fake reference that returns "[CLS] a [SEP]" for every text.
 constexpr char kStubborn[] = R"(import struct, sys
 def read(n):
   data = sys.stdin.buffer.read(n)
@@ -28,7 +28,7 @@ class ComparisonTest : public testing::Test {
  protected:
   void SetUp() override { ASSERT_TRUE(fs::exists(kPython)); }
   void TearDown() override { fs::remove(script_); }
-  // One comparison of "a", "b", "A" with a reference that runs `script`.
+  // Compares "a", "b" and "A" against a reference that runs `script`.
   absl::StatusOr<ComparedTexts> compare_with(const std::string& script) {
     std::ofstream(script_) << script;
     auto reference = ReferenceTokenizer::start(kPython, script_, "/model");
@@ -53,7 +53,7 @@ class ComparisonTest : public testing::Test {
   std::vector<TokenizerDifference> differences_;
 };
 
-TEST_F(ComparisonTest, FindsTheOneTextThatDiffers) {
+TEST_F(ComparisonTest, ReportsOnlyDifferingText) {
   const auto result = compare_with(kStubborn);
   ASSERT_TRUE(result.ok()) << result.status();
   EXPECT_EQ(result->texts, 3u);
@@ -65,12 +65,12 @@ TEST_F(ComparisonTest, FindsTheOneTextThatDiffers) {
   EXPECT_EQ(differences_[0].theirs, (std::vector<embedding::TokenId>{2, 5, 3}));
 }
 
-TEST_F(ComparisonTest, AReferenceThatDiesIsNoAgreement) {
+TEST_F(ComparisonTest, FailsIfReferenceExits) {
   EXPECT_EQ(compare_with("import sys; sys.exit(3)").status().code(),
             absl::StatusCode::kUnavailable);
 }
 
-TEST_F(ComparisonTest, AnAnswerOfNonsenseIsNoAgreement) {
+TEST_F(ComparisonTest, FailsIfReferenceResponseIsMalformed) {
   EXPECT_EQ(compare_with("import sys; sys.stdout.buffer.write(b'\\xff' * 64); sys.stdout.flush(); "
                          "sys.stdin.buffer.read()")
                 .status()

@@ -61,7 +61,7 @@ absl::StatusOr<std::vector<std::vector<embedding::TokenId>>> ReferenceTokenizer:
   for (auto& ids : result) {
     uint32_t count = 0;
     BOOKSTORE_RETURN_IF_ERROR(read(&count, sizeof count));
-    if (count > kIdsMax) return absl::DataLossError("the reference tokenizer's answer is garbled");
+    if (count > kIdsMax) return absl::DataLossError("malformed response from the reference tokenizer");
     ids.resize(count);
     BOOKSTORE_RETURN_IF_ERROR(read(ids.data(), count * sizeof(embedding::TokenId)));
   }

@@ -13,24 +13,26 @@
 
 namespace bookstore::conformance {
 
-// What a text is encoded with; equal for the reference and for us.
+// Encoding settings, applied to both our tokenizer and the reference.
 struct TokenizerCall {
   embedding::SpecialTokens specials = embedding::SpecialTokens::kAsIds;
-  std::optional<embedding::TokenizerOptions> options;  // empty: the model's own
+  std::optional<embedding::TokenizerOptions> options;  // If empty, the model's defaults.
   size_t length_max = 256;
 };
 
-// tools/reference_tokenizer.py in a process of its own. One thread.
+// Client for tools/reference_tokenizer.py, which runs the `tokenizers` library in a subprocess. Not
+// thread-safe.
 class ReferenceTokenizer {
  public:
-  // `python` is an interpreter that has the library; `model` a folder with tokenizer.json or
-  // vocab.txt.
+  // Starts the subprocess. `python` must have the library installed, and `model` must be a folder
+  // with tokenizer.json or vocab.txt.
   static absl::StatusOr<ReferenceTokenizer> start(const std::filesystem::path& python,
                                                   const std::filesystem::path& script,
                                                   const std::filesystem::path& model);
 
-  // Asks; the answer is fetched with receive(), so that the caller can work meanwhile. Unavailable
-  // when the process has ended, DeadlineExceeded when it says nothing for two minutes.
+  // send() submits a batch and receive() reads its token ids, so the caller can work in between.
+  // They return Unavailable if the process has exited, and DeadlineExceeded if it is unresponsive
+  // for two minutes.
   absl::Status send(const TokenizerCall& call, const std::vector<std::string>& texts);
   absl::StatusOr<std::vector<std::vector<embedding::TokenId>>> receive(size_t texts);
 

@@ -17,8 +17,8 @@ struct Block {
   char32_t first, last;
 };
 
-// Where letters with a history of being handled wrongly live: scripts with marks, syllables that
-// decompose, capitals beyond ASCII, the edges of the CJK ranges.
+// Unicode blocks that often expose bugs: scripts with combining marks, decomposable syllables,
+// non-ASCII upper case and the boundaries of the CJK ranges.
 constexpr Block kScripts[] = {
     {0xC0, 0x24F},      {0x250, 0x2FF},     {0x370, 0x3FF},     {0x400, 0x52F},
     {0x531, 0x587},     {0x591, 0x5F4},     {0x600, 0x6FF},     {0x780, 0x7B1},
@@ -87,13 +87,13 @@ constexpr std::string_view kOddities[] = {"don't",
 
 }  // namespace
 
-// Writes one text. Each piece is a way of being difficult.
+// Builds one text from random pieces, each of which exercises one edge case.
 class TokenizerTexts::Writer {
  public:
   Writer(const TokenizerTexts& texts, uint64_t seed) : texts_(texts), engine_(seed) {}
 
   std::string write() {
-    // One in a hundred goes well past the longest text that a model reads.
+    // One text in a hundred is well beyond the model's token limit.
     const size_t pieces = below(100) == 0 ? 150 + below(400) : 1 + below(below(2) == 0 ? 6 : 24);
     for (size_t i = 0; i < pieces; ++i) {
       add_piece();
@@ -126,7 +126,7 @@ class TokenizerTexts::Writer {
     return from[below(from.size())];
   }
 
-  // A word of the vocabulary or one put together from its parts.
+  // Returns a vocabulary word with up to two continuation pieces appended.
   std::u32string letters() {
     std::string text = word();
     for (size_t parts = below(3); parts > 0; --parts) text += continuation();
@@ -217,7 +217,7 @@ class TokenizerTexts::Writer {
     add_all(text);
   }
 
-  // Marks on some letters, several at once and in any order.
+  // Adds a word in which some letters have several combining marks in random order.
   void add_accented() {
     for (const char32_t c : letters()) {
       add(below(6) == 0 ? one_of(kScripts) : c);
@@ -235,7 +235,7 @@ class TokenizerTexts::Writer {
     }
   }
 
-  // A word with something invisible, or from nowhere, within.
+  // Adds a word that contains an invisible, private-use or unassigned code point.
   void add_interrupted() {
     const std::u32string text = letters();
     const size_t at = below(text.size() + 1);
@@ -244,7 +244,7 @@ class TokenizerTexts::Writer {
     add_all(text.substr(at));
   }
 
-  // About as long as a word may be, counted before or after its marks are gone.
+  // Adds a word near the maximum word length, with or without combining marks.
   void add_long_word() {
     const bool marked = below(2) == 0;
     for (size_t length = 98 + below(5); length > 0; --length) {

@@ -7,16 +7,17 @@
 
 namespace bookstore::conformance {
 
-// Texts that tokenizers get wrong: words of a vocabulary whole, joined, misspelt, accented and in
-// odd case; scripts, combining marks in any order, CJK, emoji sequences, marks of direction,
-// controls, private use, unassigned and random code points, words about the longest length, lines
-// past the longest text, special tokens spelt out. Always valid UTF-8. Immutable; any thread.
+// Generates inputs that tokenizers often mishandle: vocabulary words (whole, joined, misspelt,
+// accented and in mixed case), many scripts, combining marks in any order, CJK, emoji sequences,
+// bidirectional marks, control characters, private-use, unassigned and random code points, words
+// near the length limit, lines beyond the token limit, and literal special tokens. The output is
+// always valid UTF-8. Immutable and thread-safe.
 class TokenizerTexts {
  public:
-  // `tokens` is where words come from, without the special ones; not empty.
+  // Takes words from `tokens`, skipping special tokens. At least one word must remain.
   TokenizerTexts(std::vector<std::string> tokens, uint64_t seed);
 
-  // The number alone decides, so one text of a run can be made again.
+  // Returns a text that depends only on the tokens, the seed and `number`, so it is reproducible.
   std::string text(uint64_t number) const;
 
  private:
@@ -26,7 +27,7 @@ class TokenizerTexts {
   uint64_t seed_;
 };
 
-// "a b\u{e9}\u{200d}": printable ASCII as it is, everything else by number.
+// Escapes all but printable ASCII as code points, for example "a b\u{e9}\u{200d}".
 std::string escape_text(std::string_view text);
 
 }  // namespace bookstore::conformance

@@ -12,7 +12,7 @@ namespace {
 
 const std::vector<std::string> kShopTokens = {"[PAD]", "[UNK]", "a", "book", "##shop", "é"};
 
-TEST(TokenizerTexts, ATextIsMadeAgainFromItsSeedAndNumberAlone) {
+TEST(TokenizerTexts, TextDependsOnlyOnSeedAndNumber) {
   const TokenizerTexts once(kShopTokens, 7), again(kShopTokens, 7), other(kShopTokens, 8);
   std::set<std::string> distinct;
   size_t moved = 0;
@@ -26,7 +26,7 @@ TEST(TokenizerTexts, ATextIsMadeAgainFromItsSeedAndNumberAlone) {
   EXPECT_GT(distinct.size(), 450u);
 }
 
-TEST(TokenizerTexts, EveryTextIsUtf8AndEveryDifficultyOccurs) {
+TEST(TokenizerTexts, TextsAreValidUtf8AndCoverEdgeCases) {
   const TokenizerTexts texts(kShopTokens, 1);
   size_t special = 0, mark = 0, joiner = 0, cjk = 0, private_use = 0, long_line = 0, control = 0;
   for (uint64_t number = 0; number < 4000; ++number) {
@@ -50,7 +50,7 @@ TEST(TokenizerTexts, EveryTextIsUtf8AndEveryDifficultyOccurs) {
   }
 }
 
-TEST(TokenizerTexts, ADifferenceIsShownSoThatItCanBeReadAndTyped) {
+TEST(TokenizerTexts, EscapeTextEscapesAllButPrintableAscii) {
   EXPECT_EQ(escape_text("a b\\\u00e9\u200d\n"), "a b\\u{5c}\\u{e9}\\u{200d}\\u{a}");
 }
 

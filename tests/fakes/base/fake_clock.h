@@ -6,7 +6,7 @@
 
 namespace bookstore::base {
 
-// A clock that moves only when a test or the simulator says so. Any thread.
+// A Clock that advances only when a test or the simulator calls advance(). Thread-safe.
 class FakeClock final : public Clock {
  public:
   explicit FakeClock(WallMs wall_ms = 1'790'000'000'000) : wall_ms_(wall_ms) {}
@@ -18,7 +18,7 @@ class FakeClock final : public Clock {
     wall_ms_ += duration_ms;
     steady_ms_ += duration_ms;
   }
-  // What an operator or NTP does: the wall jumps, the steady clock does not notice.
+  // Steps the wall clock without changing the steady clock, as an operator or NTP would.
   void jump_wall(DurationMs duration_ms) { wall_ms_ += duration_ms; }
 
  private:

@@ -16,9 +16,10 @@
 
 namespace bookstore::checkout {
 
-// For tests: verification, fraud, suggestions, payment and the executor, real on the wire, with
-// answers that a test may change at any time (under the mutex of set()). By default all is well;
-// cards are judged by the provider's own rules, so that no test passes with a card that cannot.
+// Fake verification, fraud, suggestions, payment and executor services on real gRPC servers. A test
+// can replace their handlers at any time with set(). By default every call succeeds, except that
+// tokenisation applies the provider's real card rules, so that tests cannot pass with an invalid
+// card.
 class FakeServices {
  public:
   template <class M>
@@ -55,22 +56,23 @@ class FakeServices {
     decltype(executor_client::FakeExecutor::describe_order) describe_order;
   };
 
-  // `number` is put behind the checkers' names in clocks: "-2".
+  // `host_suffix` (e.g. "-2") is appended to the checkers' names in vector clocks.
   explicit FakeServices(const base::Clock& clock, const std::string& number = "");
 
+  // Calls `change` on the handlers under the lock. Thread-safe.
   void set(const std::function<void(Answers&)>& change) {
     const std::lock_guard lock(mutex_);
     change(answers_);
   }
 
-  // Submits that arrived, by order id.
+  // Returns the Submits that the executor has accepted, by order id.
   std::map<std::string, contracts::executor::SubmitRequest> submitted() const {
     const std::lock_guard lock(mutex_);
     return submitted_;
   }
   size_t submits() const { return submits_; }
   size_t tokenised() const { return tokenised_; }
-  // The executor knows what it was given, as an executor does that lost its answer.
+  // Marks the order as accepted, to simulate an executor whose response was lost.
   void remember(const contracts::executor::SubmitRequest& request);
 
   std::string verification, fraud, suggestions, payment, executor;  // HOST:PORT
@@ -91,7 +93,7 @@ class FakeServices {
   }
 
   const base::Clock& clock_;
-  mutable std::mutex mutex_;  // guards answers_ and submitted_
+  mutable std::mutex mutex_;  // Guards handlers_ and submitted_.
   Answers answers_;
   std::map<std::string, contracts::executor::SubmitRequest> submitted_;
   std::atomic<size_t> submits_{0}, tokenised_{0};

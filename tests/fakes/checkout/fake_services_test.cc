@@ -9,8 +9,9 @@
 namespace bookstore::checkout {
 namespace {
 
-// The service itself passes the same in src/services/payment/service_test.cc, on a real PostgreSQL.
-TEST(FakeServices, KeepThePromisesOfTokenise) {
+// src/services/payment/service_test.cc runs the same contract checks against the real service and
+// PostgreSQL.
+TEST(FakeServices, SatisfiesTokeniseContract) {
   const base::SystemClock clock;
   base::SystemRandom random;
   const FakeServices services(clock);

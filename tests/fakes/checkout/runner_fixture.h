@@ -20,8 +20,8 @@
 #include "tests/fakes/checkout/fake_services.h"
 #include "tests/fakes/postgres/test_database.h"
 
-// For tests of whole checkouts: the runner, real gRPC to services that answer what a test tells
-// them, a real database. Nothing sleeps: tests wait for answers and latches.
+// Fixture for end-to-end checkout tests: a Runner, fake services over real gRPC, and a real
+// database. Tests wait on responses and latches instead of sleeping.
 namespace bookstore::checkout {
 
 using orders::State;
@@ -30,11 +30,13 @@ using postgres::TestDatabase;
 inline constexpr char kCardNumber[] = "4242424242424242";
 inline constexpr char kCvc[] = "739";
 inline constexpr char kKey[] = "a-shopper-s-key-1";
-inline constexpr int kThreads = 16;  // checkouts at once
-// Where a test has to live through the end of a request: the executor is asked until then.
+inline constexpr int kThreads = 16;  // Maximum concurrent checkouts.
+// Request timeout for tests that must wait for it, because the executor is retried until the
+// deadline.
 inline constexpr base::DurationMs kShortRequestMs = 1'500;
 
-// The processes around one runner; on request with a second one of each checker.
+// A Runner and its dependencies, optionally with second instances of verification and fraud
+// detection.
 struct Platform {
   Platform(Runner::Config config, size_t checkouts_max, bool two_checkers)
       : services(clock),
@@ -86,7 +88,7 @@ class RunnerTest : public testing::Test {
   void SetUp() override {
     if (!TestDatabase::available()) GTEST_SKIP() << TestDatabase::kSkipReason;
     sql("TRUNCATE orders.orders, orders.event, orders.cleanup_pending, catalogue.book CASCADE");
-    // A slow machine must not turn a good answer into a late one.
+    // Use a long timeout, so that slow machines do not cause failures.
     start_platform(/*request_ms=*/15'000);
     const std::vector<catalogue::Book> books = {book("dune", 1'299), book("emma", 850)};
     ASSERT_TRUE(platform_->catalogue.upsert(books, deadline()).ok());
@@ -152,7 +154,7 @@ class RunnerTest : public testing::Test {
   }
   static std::string code(const Answer& answer) { return text(parse(answer), "code"); }
 
-  // The one order of the database.
+  // Returns the only order in the database. Fails the test unless there is exactly one.
   orders::Order only_order() {
     const auto rows = sql("SELECT order_id FROM orders.orders");
     EXPECT_EQ(rows.rows(), 1u);

@@ -7,10 +7,10 @@
 
 #include "embedding/kernels/kernels.h"
 
-// For tests: what a kernel should compute.
+// Random inputs and a reference matrix multiplication for the kernel tests.
 namespace bookstore::embedding {
 
-// Even random numbers in (-scale, scale).
+// Returns uniformly distributed values in [-scale, scale).
 inline std::vector<float> random_floats(size_t count, uint32_t seed, float scale = 1) {
   std::mt19937 engine(seed);
   std::uniform_real_distribution<float> distribution(-scale, scale);
@@ -19,8 +19,8 @@ inline std::vector<float> random_floats(size_t count, uint32_t seed, float scale
   return values;
 }
 
-// y = after(x W + b) in double, as plainly as it can be written; `weight` is [out × in], `before`
-// what the destination held.
+// Computes y = post_op(x Wᵀ + b) naively in double precision. `weight` is [out × in], and `before`
+// is the previous content of the destination.
 inline std::vector<double> plain_product(const std::vector<float>& source, size_t in,
                                          const std::vector<float>& weight,
                                          const std::vector<float>& bias, After after,

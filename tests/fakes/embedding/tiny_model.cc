@@ -86,7 +86,7 @@ void TinyModel::write_modules() const {
   std::ofstream(folder_ / "1_Pooling" / "config.json")
       << absl::StrCat("{\"pooling_mode_cls_token\":", form_.first_token ? "true" : "false",
                       ",\"pooling_mode_mean_tokens\":", form_.first_token ? "false" : "true", "}");
-  // As transformers writes "no limit".
+  // The transformers library writes this model_max_length to mean "no limit".
   std::ofstream(transformer_folder() / "tokenizer_config.json")
       << R"({"tokenizer_class":"BertTokenizer","unk_token":{"content":"[UNK]"},)"
       << R"("model_max_length":1000000000000000019884624838656,"do_lower_case":)"

@@ -7,19 +7,22 @@
 
 namespace bookstore::embedding {
 
-// For tests: a BERT of two layers with random weights, small enough for arithmetic in double to be
-// its judge, written as the folder that Model::load_unpinned reads. The folder goes with it.
+// A two-layer BERT with random weights for tests, with a reference implementation in double
+// precision. The constructor writes it to a temporary folder for Model::load_unpinned(), and the
+// destructor deletes the folder.
 class TinyModel {
  public:
-  enum class Names { kPlain, kPrefixed, kOld };  // "bert.…", and gamma/beta for weight/bias
+  // Tensor naming. kPrefixed adds "bert."; kOld also uses gamma and beta for LayerNorm.
+  enum class Names { kPlain, kPrefixed, kOld };
 
-  // What its side files say; by default there are none.
+  // Contents of the optional configuration files. By default none is written.
   struct Form {
     Names names = Names::kPlain;
     bool cased = false;
-    bool first_token = false;  // instead of the mean
+    bool first_token = false;  // CLS pooling instead of mean pooling.
     bool unit_length = true;
-    // "" or a folder that modules.json names: then only tokenizer.json holds the vocabulary.
+    // Sub-folder named in modules.json. If not empty, the vocabulary is written to tokenizer.json
+    // instead of vocab.txt.
     std::string transformer_path;
     bool has_modules = false;
   };
@@ -31,7 +34,7 @@ class TinyModel {
   TinyModel& operator=(const TinyModel&) = delete;
 
   const std::filesystem::path& folder() const { return folder_; }
-  // The network and the pooling, one text, in double, as plainly as it can be written.
+  // Reference implementation: encodes and pools one text naively in double precision.
   std::vector<double> encode(const std::vector<int32_t>& ids) const;
 
   static constexpr size_t kWidth = 64, kHeads = 2, kInner = 96, kLayers = 2, kPositions = 256;

@@ -10,8 +10,8 @@
 
 namespace bookstore::executor_client {
 
-// For tests: one member of an executor, real on the wire, that answers what a test tells it to.
-// Set what it answers before start().
+// A scriptable executor member with a real gRPC server, for tests of Client and its users. By
+// default it is the leader and accepts every request. Set the handlers before start().
 struct FakeExecutor {
   using Submit = contracts::executor::SubmitRequest;
   using SubmitReply = contracts::executor::SubmitReply;
@@ -39,8 +39,8 @@ struct FakeExecutor {
   std::function<absl::StatusOr<Description>(const Order&)> describe_order = [](const Order&) {
     return Description();
   };
-  using GroupReply = contracts::executor::ChangeGroupReply;
-  std::function<absl::StatusOr<GroupReply>(const contracts::executor::ChangeGroupRequest&)>
+  using GroupReply = contracts::executor::ChangeClusterReply;
+  std::function<absl::StatusOr<GroupReply>(const contracts::executor::ChangeClusterRequest&)>
       change_group = [](const auto&) {
         GroupReply reply;
         reply.set_outcome(contracts::executor::ADMIN_OUTCOME_DONE);
@@ -53,7 +53,8 @@ struct FakeExecutor {
     return reply;
   };
 
-  // The address; `listen` names a port to come back on.
+  // Starts the server and returns its address, or an empty string on failure. Pass `listen` to
+  // restart on an earlier port.
   std::string start(const base::Clock& clock, const std::string& listen = "127.0.0.1:0") {
     server = std::make_unique<rpc::Server>(rpc::Server::Config{.listen = listen}, clock);
     server->handle(contracts::executor::kSubmit,
@@ -74,14 +75,14 @@ struct FakeExecutor {
         contracts::executor::kDescribeOrder,
         [this](rpc::ServerCall&, const Order& request) { return describe_order(request); });
     server->handle(
-        contracts::executor::kChangeGroup,
-        [this](rpc::ServerCall&, const contracts::executor::ChangeGroupRequest& request) {
+        contracts::executor::kChangeCluster,
+        [this](rpc::ServerCall&, const contracts::executor::ChangeClusterRequest& request) {
           return change_group(request);
         });
     server->handle(contracts::executor::kConfigure,
                    [](rpc::ServerCall&, const contracts::executor::ConfigureRequest&) {
                      return absl::StatusOr<contracts::executor::ConfigureReply>(
-                         absl::UnimplementedError("no test asks for it"));
+                         absl::UnimplementedError("FakeExecutor does not implement Configure"));
                    });
     const auto port = server->start();
     return port.ok() ? "127.0.0.1:" + std::to_string(*port) : "";

@@ -5,7 +5,7 @@
 
 namespace bookstore::fraud_detection {
 
-// An order that nothing speaks against.
+// Returns an order that matches no built-in fraud rule, as a starting point for tests.
 inline Order ordinary_order() {
   return {.email = "ada@example.com",
           .country = "DE",

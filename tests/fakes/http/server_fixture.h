@@ -18,9 +18,11 @@
 
 namespace bookstore::http {
 
+// Upper bound on any wait in the HTTP server tests.
 inline constexpr base::DurationMs kPatienceMs = 10'000;
 
-// A socket that sends exactly the bytes it is told to: what Client is too polite for.
+// A loopback TCP connection for sending arbitrary bytes, including malformed requests that Client
+// cannot produce.
 class RawConnection {
  public:
   explicit RawConnection(int port) : fd_(socket(AF_INET, SOCK_STREAM, 0)) {
@@ -36,19 +38,20 @@ class RawConnection {
   void send(std::string_view bytes) {
     while (!bytes.empty()) {
       const ssize_t sent = ::send(fd_, bytes.data(), bytes.size(), MSG_NOSIGNAL);
-      if (sent <= 0) return;  // the server closed; what it said can still be read
+      if (sent <= 0) return;  // The server closed the connection. Its response is still readable.
       bytes.remove_prefix(static_cast<size_t>(sent));
     }
   }
   void finish_sending() { shutdown(fd_, SHUT_WR); }
-  // RST instead of FIN.
+  // Closes the connection with RST instead of FIN.
   void reset() {
     const linger now{1, 0};
     setsockopt(fd_, SOL_SOCKET, SO_LINGER, &now, sizeof now);
     close(fd_);
     fd_ = -1;
   }
-  // Until the server closes, or until `enough` was seen.
+  // Returns the bytes received until the server closes the connection or `terminator` appears.
+  // Appends "<timeout>" if nothing arrives for kTestTimeoutMs.
   std::string read(std::string_view enough = "") {
     std::string text;
     char chunk[4096];
@@ -67,7 +70,7 @@ class RawConnection {
   bool connected_ = false;
 };
 
-// Holds exchanges until a test lets them go.
+// Passes exchanges from a handler to the test, which responds to them later. Thread-safe.
 class Shelf {
  public:
   void put(std::shared_ptr<Exchange> exchange) {
@@ -75,6 +78,7 @@ class Shelf {
     exchanges_.push_back(std::move(exchange));
     changed_.notify_all();
   }
+  // Removes and returns the oldest exchange. Returns null if none arrives within kTestTimeoutMs.
   std::shared_ptr<Exchange> take() {
     std::unique_lock lock(mutex_);
     if (!changed_.wait_for(lock, std::chrono::milliseconds(kPatienceMs),
@@ -92,6 +96,7 @@ class Shelf {
   std::vector<std::shared_ptr<Exchange>> exchanges_;
 };
 
+// Fixture for tests of Server over real sockets. Adjust config_ and router_, then call start().
 class ServerTest : public ::testing::Test {
  protected:
   ServerTest() {

@@ -54,8 +54,8 @@ std::string InMemoryInventory::audit() const {
     const auto& [counted_in, stock, claimed] = book;
     if (stock.held + stock.sold > counted_in || std::min(stock.held, stock.sold) < 0 ||
         stock.held != claimed.held || stock.sold != claimed.sold) {
-      return absl::StrCat(id, ": ", counted_in, " counted in, ", stock.held, " held for orders of ",
-                          claimed.held, ", ", stock.sold, " sold to orders of ", claimed.sold);
+      return absl::StrCat(id, ": initial ", counted_in, ", held ", stock.held, " (order rows: ",
+                          claimed.held, "), sold ", stock.sold, " (order rows: ", claimed.sold, ")");
     }
   }
   return "";

@@ -8,23 +8,28 @@
 
 namespace bookstore::inventory {
 
-// Inventory without its database: the product's answer_call() over maps, where inventory/store.cc
-// has it over locked rows. sequences_test holds both to the same answers. One thread.
+// The inventory participant without a database, for simulators and tests. Runs the production
+// execute_call() on maps instead of locked rows; inventory/sequences_test.cc checks that it returns
+// the same results as Store. Not thread-safe.
 class InMemoryInventory {
  public:
+  // `stock` maps each book id to its initial number of copies.
   explicit InMemoryInventory(const std::map<std::string, int64_t>& stock);
 
+  // Behaves like Store::call(), but does not validate its arguments.
   std::vector<OrderAnswer> call(Ask ask, uint64_t fence, const std::vector<OrderCall>& orders);
 
+  // Returns kNone for an unknown order.
   State state_of(const std::string& order_id) const;
-  // Empty, or the first thing that inventory.published_audit would name.
+  // Checks the stock against the order rows, like inventory.published_audit. Returns a description
+  // of the first violation, or an empty string.
   std::string audit() const;
 
  private:
   struct Book {
     int64_t counted_in = 0;
-    Delta stock;    // as the calls moved it
-    Delta claimed;  // as the orders' rows have it
+    Delta stock;  // Sum of the stock changes that the calls made.
+    Delta claimed;  // Totals derived from the order rows.
   };
   void claim(const OrderRow& row, int64_t sign);
 

@@ -14,17 +14,19 @@
 
 namespace bookstore::inventory {
 
+// A row of inventory.stock.
 struct StockRow {
   int64_t initial, held, sold, free;
   friend bool operator==(const StockRow&, const StockRow&) = default;
 };
 
-// Inventory's tables on a real PostgreSQL, empty before each test.
+// Test fixture that provides a Store on a real PostgreSQL database and empties the inventory tables
+// before each test. Skips the test if no database is available.
 class InventoryFixture : public ::testing::Test {
  protected:
   void SetUp() override {
     if (!postgres::TestDatabase::available()) GTEST_SKIP() << postgres::TestDatabase::kSkipReason;
-    // Durability is the server's business; these tests ask for thousands of commits.
+    // These tests commit thousands of transactions and do not test durability.
     pool_ = std::make_unique<postgres::Pool>(
         postgres::PoolOptions{
             absl::StrCat(database().conninfo(), " options='-c synchronous_commit=off'"), 8},
@@ -41,6 +43,7 @@ class InventoryFixture : public ::testing::Test {
     EXPECT_TRUE(result.ok()) << result.status();
     return *std::move(result);
   }
+  // Imports stock counts and returns the number of books whose stock was adjusted.
   int64_t import(const std::vector<std::string>& books, const std::vector<int64_t>& quantities) {
     return sql({"SELECT count(*) AS n FROM inventory.import_stock($1, $2)"}, {books, quantities})[0]
         .int64("n");

@@ -11,14 +11,14 @@
 #include "tests/fakes/orchestrator/platform.h"
 #include "tests/fakes/postgres/test_database.h"
 
-// For tests of the API as a client sees it: all of the process, and a real database.
+// Fixture for API tests: a complete orchestrator with fake services and a real database.
 namespace bookstore::orchestrator {
 
 using postgres::TestDatabase;
 
 inline constexpr char kCardNumber[] = "4012888888881881";
 inline constexpr char kCvc[] = "739";
-inline constexpr char kNoOrder[] = "ord_01J0000000000000000000000B";  // nobody has it
+inline constexpr char kNoOrder[] = "ord_01J0000000000000000000000B";  // A valid id of no order.
 
 class ApiTest : public ::testing::Test {
  protected:
@@ -55,7 +55,7 @@ class ApiTest : public ::testing::Test {
     EXPECT_TRUE(catalogue.refresh_words(TestDatabase::shared().deadline()).ok());
   }
 
-  // Without a socket. `target` may have a query.
+  // Dispatches a request directly to the router, without a socket. `target` may include a query.
   std::shared_ptr<FakeExchange> begin(const std::string& method, const std::string& target,
                                       http::Headers headers = {}, const std::string& body = "") {
     const size_t mark = std::min(target.find('?'), target.size());
@@ -75,20 +75,20 @@ class ApiTest : public ::testing::Test {
     return send("GET", target, std::move(headers));
   }
 
-  // Until this process hears of orders that move.
+  // Waits until the order change listener has subscribed to database notifications.
   void await_news() const {
     const std::string listening =
         "SELECT 1 FROM pg_stat_activity WHERE datname = current_database() AND state = 'idle' "
         "AND query LIKE 'LISTEN%' AND backend_start > '" +
         begun_at_ + "'";
-    for (;;) {  // the database may have been away
+    for (;;) {  // Ignores errors: the database may still be recovering.
       const auto rows =
           TestDatabase::shared().pool().query({listening}, {}, TestDatabase::shared().deadline());
       if (rows.ok() && !rows->empty()) return;
       std::this_thread::yield();
     }
   }
-  // As the executor's projector does once the order is in its log.
+  // Applies a state transition to the order's row, as the executor's projector does.
   void project(const std::string& order_id, orders::State state, const std::string& reason = "") {
     const orders::Transition transition{{order_id}, state, reason, ++last_index_, ""};
     const auto report =
@@ -106,7 +106,7 @@ class ApiTest : public ::testing::Test {
          {{"number", kCardNumber}, {"expiry_month", 12}, {"expiry_year", 2030}, {"cvc", kCvc}}},
         {"shipping_class", "express"}};
   }
-  // With a key of its own unless one is named.
+  // Sends a checkout. Generates a unique idempotency key if `key` is empty.
   http::Response checkout(const json::Object& body, std::string key = "",
                           const std::string& authorization = "") {
     if (key.empty()) key = "a-shopper-s-key-" + std::to_string(++keys_);
@@ -114,12 +114,13 @@ class ApiTest : public ::testing::Test {
     if (!authorization.empty()) headers.set("Authorization", authorization);
     return send("POST", "/v1/checkout", headers, json::write(body));
   }
-  // An order that fraud could not judge and that is too large to be taken without it.
+  // Places an order that goes to review, because fraud detection is unavailable and the total is
+  // too large to accept unchecked. Returns its id.
   std::string order_in_review() {
     platform_->services.set([](checkout::FakeServices::Answers& answers) {
       answers.score = [](rpc::ServerCall&,
                          const auto&) -> absl::StatusOr<contracts::fraud::ScoreOrderReply> {
-        return absl::UnavailableError("away");
+        return absl::UnavailableError("unavailable");
       };
     });
     const http::Response waiting = checkout(cart(/*quantity=*/10));
@@ -137,8 +138,8 @@ class ApiTest : public ::testing::Test {
 
   base::SystemClock clock_;
   std::optional<Platform> platform_;
-  std::string begun_at_;         // the database's clock
-  uint64_t last_index_ = 1'000;  // of the executor's log
+  std::string begun_at_;  // Start of the test, on the database's clock.
+  uint64_t last_index_ = 1'000;  // Last executor log index used by project().
   int keys_ = 0;
 };
 

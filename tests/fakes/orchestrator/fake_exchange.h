@@ -10,7 +10,8 @@
 
 namespace bookstore::orchestrator {
 
-// For tests: a request that did not come over a socket, and its answer.
+// In-memory http::Exchange for tests, which records the response and the streamed events. The
+// blocking methods wait up to ten seconds. Thread-safe.
 class FakeExchange final : public http::Exchange {
  public:
   explicit FakeExchange(http::Request request) : request_(std::move(request)) {}
@@ -43,6 +44,7 @@ class FakeExchange final : public http::Exchange {
     callback_ = std::move(closed);
   }
 
+  // Simulates a client disconnect.
   void lose_client() {
     std::function<void()> callback;
     {
@@ -52,20 +54,21 @@ class FakeExchange final : public http::Exchange {
     }
     if (callback) callback();
   }
-  // Waits for it; status 0 when none comes.
+  // Waits for the response. Returns status 0 on timeout.
   http::Response answer() {
     std::unique_lock lock(mutex_);
     answered_.wait_for(lock, std::chrono::seconds(10), [this] { return answer_.has_value(); });
     return answer_.value_or(http::Response{.status = 0});
   }
-  // What a stream has sent after its head: waits until it holds `enough`.
+  // Waits until the events sent after the response head contain `expected`, and returns all of
+  // them.
   std::string events(std::string_view enough) {
     std::unique_lock lock(mutex_);
     answered_.wait_for(lock, std::chrono::seconds(10),
                        [&] { return events_.find(enough) != std::string::npos; });
     return events_;
   }
-  // Waits until the stream has ended.
+  // Waits until the stream has ended. Returns false on timeout.
   bool finished() {
     std::unique_lock lock(mutex_);
     return answered_.wait_for(lock, std::chrono::seconds(10), [this] { return finished_; });
@@ -77,7 +80,7 @@ class FakeExchange final : public http::Exchange {
 
  private:
   http::Request request_;
-  mutable std::mutex mutex_;  // guards what follows
+  mutable std::mutex mutex_;  // Guards the members below.
   std::condition_variable answered_;
   std::optional<http::Response> answer_;
   std::string events_;
@@ -86,7 +89,7 @@ class FakeExchange final : public http::Exchange {
   std::function<void()> callback_;
 };
 
-// Gives `request` to the handler that the router has for it.
+// Passes `request` to the matching handler. Returns null if no route matches.
 inline std::shared_ptr<FakeExchange> serve(const http::Router& router, http::Request request) {
   auto match = router.match(request.method, request.path);
   if (match.handler == nullptr) return nullptr;

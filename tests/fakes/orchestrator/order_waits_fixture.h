@@ -7,8 +7,9 @@
 
 namespace bookstore::orchestrator {
 
-// An order that the executor has accepted, and requests that want to know how it goes on.
-class OrderWaitsTest : public ApiTest {
+// Fixture for long-poll and SSE tests. Creates one accepted order and waits for the change
+// listener.
+class SubscriptionTest : public ApiTest {
  protected:
   void SetUp() override {
     ApiTest::SetUp();

@@ -19,8 +19,8 @@ namespace bookstore::orchestrator {
 
 inline constexpr char kNoDatabase[] = "host=/nowhere";
 
-// For tests: a whole process of the HTTP API, all routes and what is behind them. The services are
-// the ones that answer what they are told.
+// A complete in-process orchestrator for tests, with all routes and backends. The other services
+// are replaced by checkout::FakeServices.
 struct Platform {
   enum class Operators { kWelcome, kNone };
 
@@ -49,13 +49,13 @@ struct Platform {
     options.executor = {services.executor};
     options.checkouts = 32;
     options.database_threads = 4;
-    // A slow machine must not turn a good answer into a late one.
+    // Generous timeouts keep tests from failing on a slow machine.
     checkout::Runner::Config& runner = options.runner;
     runner.request_ms = 15'000;
     runner.lease_ms = 20'000;
     return options;
   }
-  // Serves over a real socket, too. The port.
+  // Starts an HTTP server on a free port and returns the port.
   int listen() {
     server = std::make_unique<http::Server>(http::Server::Config{.listen = "127.0.0.1:0"}, router,
                                             clock, random, &metrics);
@@ -79,7 +79,7 @@ inline std::string operator_bearer() {
   return "Bearer " + base::to_hex(std::string(32, 't'));
 }
 
-// The `code` of a problem, or that there is none.
+// Returns the problem code of `response`, or "no code" if it has none.
 inline std::string code(const http::Response& response) {
   const auto body = json::parse(response.body);
   if (!body.ok() || !body->is_object() || !body->as_object().contains("code")) return "no code";

@@ -8,7 +8,7 @@
 namespace bookstore::order_executor {
 namespace {
 
-// In the order of inventory::Answer and of payment::Answer, which has one more.
+// Indexed by the result enums of inventory and payment. Only payment has the last value.
 constexpr std::array kStates = {ParticipantState::kPrepared,   ParticipantState::kRefused,
                                 ParticipantState::kCommitted,  ParticipantState::kAborted,
                                 ParticipantState::kStaleFence, ParticipantState::kContradiction,
@@ -27,11 +27,11 @@ std::vector<ClockedAnswer> to_coordinator(const std::vector<OrderAnswer>& answer
 
 causality::VectorClock clock_of(const OutgoingOrder& order) {
   const auto clock = causality::VectorClock::decode(order.clock);
-  BOOKSTORE_CHECK(clock.has_value(), order.id.value, " comes without a clock");
+  BOOKSTORE_CHECK(clock.has_value(), order.id.value, " has a malformed clock");
   return *clock;
 }
 
-// A card of the sandbox that plays the part (payment/README.md).
+// Maps a test card token to the sandbox token with that behaviour (see payment/README.md).
 std::string provider_token_of(const std::string& card_token) {
   if (card_token == "declined") return "sbx_card_declined.1";
   if (card_token == "pending") return "sbx_s06.1";
@@ -67,7 +67,7 @@ std::vector<ClockedAnswer> FakeParticipants::ask_inventory(const OutgoingCall& c
 FakeParticipants::PaymentCall FakeParticipants::begin_payment(const OutgoingCall& call) {
   PaymentCall out{static_cast<payment::Ask>(call.call), call.fence, {}, {}};
   for (const OutgoingOrder& order : call.orders) {
-    // One card an order, as the vault has them.
+    // The vault holds one card per order, so make the token unique.
     const std::string token = absl::StrCat(order.id.value, " ", order.card_token);
     if (out.ask == payment::Ask::kPrepare) {
       payments_.add_card(token, {order.id.value, provider_token_of(order.card_token)});

@@ -12,20 +12,21 @@
 
 namespace bookstore::order_executor {
 
-// Inventory and payment without databases and networks, with a ledger that can be audited. What
-// they answer is the product's logic. Card tokens steer the provider: "declined" is refused, about
-// "pending" it is silent until settle(), "no_capture" is authorised and its capture then refused
-// for good; any other is good.
+// In-memory inventory and payment participants for tests and the simulator. They run the production
+// decision logic and keep a ledger that can be audited. The card token selects the provider's
+// behaviour: "declined" is declined, "pending" times out until resolve_pending(), "no_capture" is
+// authorised but its capture is permanently declined, and any other token is approved. Not
+// thread-safe.
 class FakeParticipants {
  public:
   explicit FakeParticipants(const std::map<std::string, int64_t>& stock) : inventory_(stock) {}
 
-  // A whole call at once; the effect has happened when this returns, whether or not the answer
-  // arrives.
+  // Executes a call synchronously. It takes effect even if the test then drops the response.
   std::vector<ClockedAnswer> call(const OutgoingCall& call);
 
-  // The same in its parts, for a world in which payment and its provider take their time: what
-  // payment wants of the provider is in `begun.tasks`, and what the provider says goes to learn().
+  // The steps of call(), for simulations in which payment and the provider take time.
+  // begin_payment() returns the provider requests in `begun.tasks`; pass their results to
+  // record_facts() before finish_payment().
   std::vector<ClockedAnswer> ask_inventory(const OutgoingCall& call);
   struct PaymentCall {
     payment::Ask ask;
@@ -46,8 +47,9 @@ class FakeParticipants {
     return provider_.effects_of(id.value);
   }
 
-  // Empty, or the first invariant that does not hold: of the stock, and of what orders were charged
-  // (as inventory.published_audit and payment.published_audit have them).
+  // Checks the stock invariants or, given an id, that order's payment invariants (the same as
+  // inventory.published_audit and payment.published_audit). Returns the first violation, or an
+  // empty string.
   std::string audit() const { return inventory_.audit(); }
   std::string audit(const base::OrderId& id) const;
 

@@ -15,7 +15,7 @@
 #include "raft/codec.h"
 #include "tests/fakes/order_executor/simulated_disk.h"
 
-// For tests of the node: participants in memory, a simulated disk, a clock that can be set.
+// Fixture for Node tests, with in-memory participants, a simulated disk and an adjustable clock.
 
 namespace bookstore::order_executor {
 
@@ -23,11 +23,12 @@ using causality::VectorClock;
 
 inline constexpr auto kPatience = std::chrono::seconds(20);
 
-// Answers at once, on the caller's thread, and keeps what it was sent.
+// Participants that respond synchronously on the caller's thread and record the last fence.
+// Thread-safe.
 class InstantParticipants final : public Participants {
  public:
   void call(const OutgoingCall& call, Done done) override {
-    if (away_.load()) return done(absl::UnavailableError("away"));
+    if (away_.load()) return done(absl::UnavailableError("participant unavailable"));
     std::vector<ClockedAnswer> answers;
     for (const OutgoingOrder& order : call.orders) {
       auto clock = VectorClock::decode(order.clock);
@@ -67,7 +68,7 @@ class InstantParticipants final : public Participants {
   std::atomic<uint64_t> highest_fence_ = 0;
 };
 
-// The state in its snapshots becomes another one.
+// Replaces the state in every snapshot on `disk` by a different valid one, to simulate divergence.
 inline void change_state(SimulatedDisk& disk) {
   SnapshotStore store(disk);
   const std::vector<uint64_t> indexes = store.indexes().value();
@@ -80,7 +81,7 @@ inline void change_state(SimulatedDisk& disk) {
   }
 }
 
-// Keeps its disk when the node restarts.
+// Forwards to a shared SimulatedDisk, so that the data outlives a Node, which owns its Disk.
 class SharedDisk : public Disk {
  public:
   explicit SharedDisk(std::shared_ptr<SimulatedDisk> disk) : disk_(std::move(disk)) {}
@@ -102,7 +103,7 @@ class SharedDisk : public Disk {
   const std::shared_ptr<SimulatedDisk> disk_;
 };
 
-// Runs as the machine's, and is set as a test likes.
+// The system clock plus offsets that a test can change.
 class JumpingClock final : public base::Clock {
  public:
   base::WallMs wall_ms() const override { return system_.wall_ms() + wall_ahead_ms_; }
@@ -165,13 +166,13 @@ class NodeTest : public testing::Test {
     return future.get();
   }
 
-  // Until the order has been in that state.
+  // Waits until the order has been in `state`. Returns false on timeout.
   bool reaches(const std::string& id, State state) {
     std::unique_lock lock(mutex_);
     return moved_.wait_for(lock, kPatience, [&] { return seen_.contains({id, state}); });
   }
 
-  // As the projector would, with a database that is always there.
+  // Replaces the projector: records transitions and immediately reports terminal ones as durable.
   void on_transitions(const std::vector<Transition>& transitions) {
     std::vector<RetiredOrder> done;
     const std::lock_guard lock(mutex_);
@@ -192,7 +193,7 @@ class NodeTest : public testing::Test {
   JumpingClock clock_;
   std::shared_ptr<SimulatedDisk> disk_ = std::make_shared<SimulatedDisk>(1);
   InstantParticipants participants_;
-  std::mutex mutex_;  // guards what follows, for moved_
+  std::mutex mutex_;  // Guards last_ and seen_.
   std::condition_variable moved_;
   std::map<std::string, Transition> last_;
   std::set<std::pair<std::string, State>> seen_;

@@ -24,7 +24,7 @@ class SimulatedFile final : public DiskFile {
   }
   absl::StatusOr<std::string> read(uint64_t offset, uint64_t size) override {
     const std::lock_guard lock(disk_.mutex_);
-    if (disk_.died_) return absl::UnavailableError("the simulated process is dead");
+    if (disk_.died_) return absl::UnavailableError("the simulated process has crashed");
     if (offset >= inode_->cache.size()) return std::string();
     return inode_->cache.substr(offset, size);
   }
@@ -66,7 +66,7 @@ absl::StatusOr<std::unique_ptr<DiskFile>> SimulatedDisk::create(const std::strin
 
 absl::StatusOr<std::unique_ptr<DiskFile>> SimulatedDisk::open(const std::string& name) {
   const std::lock_guard lock(mutex_);
-  if (died_) return absl::UnavailableError("the simulated process is dead");
+  if (died_) return absl::UnavailableError("the simulated process has crashed");
   const auto found = cached_names_.find(name);
   if (found == cached_names_.end()) return absl::NotFoundError(name);
   return std::unique_ptr<DiskFile>(new SimulatedFile(*this, found->second));
@@ -91,7 +91,7 @@ absl::Status SimulatedDisk::remove(const std::string& name) {
 absl::Status SimulatedDisk::sync_directory() {
   const std::lock_guard lock(mutex_);
   BOOKSTORE_RETURN_IF_ERROR(begin_operation());
-  if (died_) return absl::UnavailableError("the simulated process died in a directory sync");
+  if (died_) return absl::UnavailableError("the simulated process crashed during a directory sync");
   name_history_ = {cached_names_};
   return absl::OkStatus();
 }
@@ -124,7 +124,7 @@ std::string SimulatedDisk::contents(const std::string& name) const {
 }
 
 absl::Status SimulatedDisk::begin_operation() {
-  if (died_) return absl::UnavailableError("the simulated process is dead");
+  if (died_) return absl::UnavailableError("the simulated process has crashed");
   died_ = die_at_ && operations_ == *die_at_;
   ++operations_;
   return absl::OkStatus();
@@ -138,13 +138,13 @@ absl::Status SimulatedDisk::change(Inode& inode, Change change) {
     has_lied_ = true;
   }
   inode.unsynced.push_back(std::move(change));
-  if (died_) return absl::UnavailableError("the simulated process died in a write");
+  if (died_) return absl::UnavailableError("the simulated process crashed during a write");
   return absl::OkStatus();
 }
 
 absl::Status SimulatedDisk::sync(Inode& inode) {
   BOOKSTORE_RETURN_IF_ERROR(begin_operation());
-  if (died_) return absl::UnavailableError("the simulated process died in a sync");
+  if (died_) return absl::UnavailableError("the simulated process crashed during a sync");
   if (fail_sync_) {
     fail_sync_ = false;
     apply_some(inode, inode.platter);
@@ -171,7 +171,7 @@ absl::Status SimulatedDisk::room_for(const Inode& inode, uint64_t size) const {
 void SimulatedDisk::reach_platter(const Change& change, std::string& platter) {
   if (!change.lie) return apply(change, platter);
   if (*change.lie == Lie::kLost || platter.size() <= change.bytes.size()) return;
-  // Somewhere before where it belongs, or at the start.
+  // Redirect the write to a random earlier offset, or to offset 0.
   const uint64_t elsewhere = random_.below(std::max<uint64_t>(change.offset, 1));
   apply({change.kind, elsewhere, change.bytes}, platter);
 }
@@ -180,7 +180,7 @@ absl::Status SimulatedDisk::change_names(Names names) {
   BOOKSTORE_RETURN_IF_ERROR(begin_operation());
   cached_names_ = names;
   name_history_.push_back(std::move(names));
-  if (died_) return absl::UnavailableError("the simulated process died in a directory change");
+  if (died_) return absl::UnavailableError("the simulated process crashed during a directory change");
   return absl::OkStatus();
 }
 
@@ -199,7 +199,8 @@ void SimulatedDisk::apply(const Change& change, std::string& contents) {
   }
 }
 
-// Four kinds of loss, because uniform loss alone would nearly never show the extreme ones.
+// Persists a random part of the unsynced changes. Chooses among four loss patterns, because
+// independent loss per unit would almost never produce the extreme cases.
 void SimulatedDisk::apply_some(const Inode& inode, std::string& platter) {
   enum : uint64_t { kNothing, kEverything, kPrefix, kAnySectors };
   const uint64_t loss = random_.below(4);
@@ -207,13 +208,13 @@ void SimulatedDisk::apply_some(const Inode& inode, std::string& platter) {
     if (loss == kNothing) return;
     if (change.lie) continue;
     if (loss == kEverything || change.kind != Change::Kind::kWrite) {
-      // Sizes change as one.
+      // Size changes are atomic.
       if (loss == kEverything || random_.below(2) == 0) apply(change, platter);
       continue;
     }
     const bool in_order = loss == kPrefix;
     for (size_t at = 0; at < change.bytes.size();) {
-      // Up to the end of the unit of the file.
+      // Bytes up to the end of the current tear unit.
       const size_t size = kTearUnit - (change.offset + at) % kTearUnit;
       if (random_.below(in_order ? 8 : 2) != 0 || (!in_order && random_.below(2) == 0)) {
         apply({change.kind, change.offset + at, change.bytes.substr(at, size)}, platter);

@@ -13,11 +13,12 @@
 
 namespace bookstore::order_executor {
 
-// A disk that forgets. It keeps two pictures: what a running process sees (the page cache) and
-// what has reached the platter. power_loss() drops what was not synced: every unsynced unit of 64
-// bytes on its own, in any order, and unsynced names from some point on, as a journalled
-// file system does. Any operation can be the one that never returns, any sync can fail. Any thread,
-// as Disk says; what a test does to it comes from one.
+// An in-memory Disk with fault injection. Each file has a cached image, which reads return, and a
+// durable image. power_loss() drops a random part of the unsynced changes: writes in independent
+// units of 64 bytes, and directory changes from some point on, like a journalling file system. A
+// test can also crash the process at any operation or fail any sync.
+//
+// Thread-safe as specified by Disk. Inject faults from one thread only.
 class SimulatedDisk final : public Disk {
  public:
   explicit SimulatedDisk(uint64_t seed) : random_(seed) {}
@@ -30,8 +31,8 @@ class SimulatedDisk final : public Disk {
   absl::Status sync_directory() override;
   Space space() const override;
 
-  // The operation after `operations` more dies half done, and all later ones fail, until
-  // power_loss().
+  // Simulates a process crash after `operations` more operations. The next one fails but may take
+  // partial effect, and all later ones fail until power_loss().
   void die_after(uint64_t operations) {
     const std::lock_guard lock(mutex_);
     die_at_ = operations_ + operations;
@@ -40,53 +41,55 @@ class SimulatedDisk final : public Disk {
     const std::lock_guard lock(mutex_);
     return died_;
   }
-  // The next sync fails. As on Linux its pages count as clean afterwards although the disk may
-  // not have them.
+  // Fails the next sync. As on Linux, its pages are then marked clean although they may not be
+  // durable.
   void fail_next_sync() {
     const std::lock_guard lock(mutex_);
     fail_sync_ = true;
   }
-  // Files cannot grow any more and no new ones be made: no space left. What was reserved can be
-  // written.
+  // Simulates a full disk on which files cannot be created or extended. Preallocated space stays
+  // writable.
   void set_no_space(bool no_space) {
     const std::lock_guard lock(mutex_);
     no_space_ = no_space;
   }
-  // The next write is acknowledged, also by a sync, and lost: a process sees it until the power
-  // goes. Or it goes to another place of the same file.
+  // Silent faults of the next write; both the write and the sync report success. A lost write stays
+  // readable only until power_loss(). A misdirected write is persisted at another offset of the
+  // same file.
   enum class Lie : uint8_t { kLost, kMisdirected };
   void lie_about_next_write(Lie lie) {
     const std::lock_guard lock(mutex_);
     lie_ = lie;
   }
-  // A write was lied about since the disk was made.
+  // Returns true if any write has been affected by inject_write_fault().
   bool has_lied() const {
     const std::lock_guard lock(mutex_);
     return has_lied_;
   }
-  // Every write fails from now on: no space left.
+  // Fails every write with ResourceExhausted, even to preallocated space.
   void set_full(bool full) {
     const std::lock_guard lock(mutex_);
     full_ = full;
   }
 
-  // Files that are open belong to the process that died with them: use none afterwards.
+  // Drops a random part of the unsynced changes and ends a crash. Files opened earlier must not be
+  // used afterwards.
   void power_loss();
 
   uint64_t operations() const {
     const std::lock_guard lock(mutex_);
     return operations_;
   }
-  // Changes one byte on the platter and in the cache, as a failing medium does.
+  // Flips one bit of the byte at `offset` in both images. The file must have no unsynced changes.
   void flip(const std::string& name, uint64_t offset);
-  // What a process would read, for tests that look into a file.
+  // Returns the cached image of the file.
   std::string contents(const std::string& name) const;
 
  private:
   friend class SimulatedFile;
   struct Change {
     enum class Kind { kWrite, kTruncate, kExtend } kind;
-    uint64_t offset = 0;  // or the new size
+    uint64_t offset = 0;  // For kTruncate and kExtend, the new size.
     std::string bytes;
     std::optional<Lie> lie = std::nullopt;
   };
@@ -97,7 +100,8 @@ class SimulatedDisk final : public Disk {
   };
   using Names = std::map<std::string, std::shared_ptr<Inode>>;
 
-  // Counts an operation; an error when the process is dead. Sets died_ on the one that dies.
+  // Counts an operation and sets crashed_ if it is the one to crash. Returns an error if the
+  // process had already crashed.
   absl::Status begin_operation();
   absl::Status room_for(const Inode& inode, uint64_t size) const;
   absl::Status change(Inode& inode, Change change);
@@ -107,10 +111,10 @@ class SimulatedDisk final : public Disk {
   void reach_platter(const Change& change, std::string& platter);
   void apply_some(const Inode& inode, std::string& platter);
 
-  mutable std::mutex mutex_;  // guards all that follows
+  mutable std::mutex mutex_;  // Guards all members below.
   base::SeededRandom random_;
   Names cached_names_;
-  // The directory's states since its last sync, oldest (durable) first; never empty.
+  // The directory's states since its last sync, starting with the durable one. Never empty.
   std::vector<Names> name_history_ = {Names{}};
   uint64_t operations_ = 0;
   std::optional<uint64_t> die_at_;

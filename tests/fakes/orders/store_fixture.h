@@ -13,7 +13,8 @@ namespace bookstore::orders {
 
 using postgres::TestDatabase;
 
-// For tests of the store: an empty schema, and orders brought to where a test begins.
+// Fixture for Store tests: empties the orders table and provides helpers that create orders in a
+// given state.
 class OrdersStore : public testing::Test {
  protected:
   void SetUp() override {
@@ -29,7 +30,7 @@ class OrdersStore : public testing::Test {
     const absl::Status status = (*lease)->run(text, deadline());
     ASSERT_TRUE(status.ok()) << status;
   }
-  // The database's clock moves on for the leases and keys that exist.
+  // Simulates the passage of time by moving every lease back by the SQL interval `by`.
   static void lapse_leases(const std::string& by = "1 minute") {
     sql("UPDATE orders.orders SET lease_until = lease_until - interval '" + by + "'");
   }
@@ -89,7 +90,7 @@ class OrdersStore : public testing::Test {
 
   base::SystemClock clock_;
   base::SeededRandom random_{11};
-  std::optional<Store> store_;  // made in SetUp: there may be no database
+  std::optional<Store> store_;  // Created in SetUp(), because the database may be unavailable.
   int keys_ = 0;
 };
 

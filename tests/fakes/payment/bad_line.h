@@ -9,16 +9,19 @@
 
 namespace bookstore::payment {
 
-// For tests: a provider behind a line that can be cut: requests that do not arrive, replies that do
-// not come back, and a provider that is silent until told otherwise.
+// FlakyProvider wraps a Provider for tests and simulates an unreliable network: it can drop
+// requests, drop responses and block calls until resume(). tokenise() is unaffected. Thread-safe,
+// but set the public fields only while no call is in flight.
 class BadLine final : public Provider {
  public:
+  // `provider` must outlive this object.
   explicit BadLine(Provider& provider) : provider_(provider) {}
 
   enum class Fault { kNone, kRequestLost, kReplyLost };
-  // Asked for every money call.
+  // Selects the fault for each call other than tokenise().
   std::function<Fault()> fault = [] { return Fault::kNone; };
 
+  // Blocks subsequent calls, regardless of their deadlines, until resume() is called.
   void fall_silent() {
     const std::lock_guard lock(mutex_);
     silent_ = true;
@@ -59,6 +62,7 @@ class BadLine final : public Provider {
     return over_the_line([&] { return provider_.cancel(key, deadline); });
   }
 
+  // If true, every capture is declined without reaching the wrapped provider.
   bool refuse_captures = false;
 
  private:
@@ -77,7 +81,7 @@ class BadLine final : public Provider {
   }
 
   Provider& provider_;
-  std::mutex mutex_;  // guards silent_ and the calls of fault()
+  std::mutex mutex_;  // Guards paused_ and serialises calls of fault().
   std::condition_variable speaks_;
   bool silent_ = false;
 };

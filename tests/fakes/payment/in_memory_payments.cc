@@ -35,7 +35,7 @@ LockedRows InMemoryPayments::lock(uint64_t fence, const std::vector<OrderCall>& 
   return locked;
 }
 
-// An intent is written once, and so is its answer.
+// Writes each intent at most once, so that its outcome is also recorded at most once.
 void InMemoryPayments::write(Writes writes) {
   for (RowWrite& write : writes.rows) rows_[write.order_id] = std::move(write.row);
   for (Intent& intent : writes.intents) {

@@ -11,19 +11,23 @@
 
 namespace bookstore::payment {
 
-// Payment without its database: the product's begin_call() and finish_call() over maps, where
-// payment/payments.cc has them over locked rows. sequences_test holds both to the same answers.
-// Who asks the provider, and when, is the owner's business. One thread.
+// The payment participant without a database, for simulators and tests. Runs the production
+// begin_call() and finish_call() on maps instead of locked rows; payment/sequences_test.cc checks
+// that it returns the same results as Payments. The owner calls the provider between begin() and
+// finish(). Not thread-safe.
 class InMemoryPayments {
  public:
   void add_card(const std::string& token, VaultRow card) { vault_[token] = std::move(card); }
 
+  // Runs the first transaction of a call and returns the provider tasks.
   Begun begin(Ask ask, uint64_t fence, const std::vector<OrderCall>& orders);
-  // What the provider said, whenever that was.
+  // Writes provider results to the ledger. May be called at any time, also after finish().
   void learn(std::span<const Fact> facts);
+  // Runs the second transaction of a call and returns the final results.
   std::vector<OrderAnswer> finish(Ask ask, uint64_t fence, const std::vector<OrderCall>& orders,
                                   const Begun& begun);
 
+  // Returns kNone for an unknown order.
   State state_of(const std::string& order_id) const;
 
  private:
@@ -31,8 +35,8 @@ class InMemoryPayments {
   void write(Writes writes);
 
   std::map<std::string, OrderRow> rows_;
-  std::set<std::string> intended_;            // keys
-  std::map<std::string, Intent> unanswered_;  // by key
+  std::set<std::string> intended_;  // Keys of all intents written.
+  std::map<std::string, Intent> unanswered_;  // Intents without an outcome, by key.
   std::map<std::string, VaultRow> vault_;
   uint64_t highest_fence_ = 0;
 };

@@ -22,14 +22,14 @@ std::string order_of(const std::string& key) {
 
 absl::StatusOr<TokeniseAnswer> InMemoryProvider::tokenise(const Card&, std::string_view,
                                                           base::Deadline) {
-  return absl::UnimplementedError("the provider in memory has no cards");
+  return absl::UnimplementedError("InMemoryProvider does not implement tokenise");
 }
 
 absl::StatusOr<ProviderAnswer> InMemoryProvider::authorise(const std::string& provider_token,
                                                            const base::Money& amount,
                                                            const std::string& key, base::Deadline) {
   if (!silence_over_ && plays(provider_token, "any", "silent")) {
-    return absl::DeadlineExceededError("the provider is silent");
+    return absl::DeadlineExceededError("the provider timed out");
   }
   const auto [operation, fresh] = operations_.try_emplace(key);
   if (fresh) {
@@ -71,7 +71,7 @@ ProviderAnswer InMemoryProvider::said_of(const std::string& key) const {
   return {found->second.outcome, found->second.reason, found->second.amount};
 }
 
-// An authorisation is captured or voided, once.
+// Captures or voids an authorisation, at most once.
 ProviderAnswer InMemoryProvider::end(const std::string& authorisation, const base::Money& amount,
                                      const std::string& key, int Effects::*effect) {
   if (operations_.contains(key)) return said_of(key);

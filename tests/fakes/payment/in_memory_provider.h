@@ -7,9 +7,10 @@
 
 namespace bookstore::payment {
 
-// The sandbox provider (payment/sandbox.h) over a map: the same rules, which sequences_test
-// compares key by key. Of the cards that play a part it knows those that are declined, one whose
-// capture is refused and one about which it is silent. One thread.
+// In-memory version of SandboxProvider, for simulators and tests; payment/sequences_test.cc
+// compares their ledgers key by key. Of the test cards, it supports the public numbers that are
+// declined at authorisation, the declined capture and the unresponsive provider. tokenise() returns
+// UNIMPLEMENTED. Not thread-safe.
 class InMemoryProvider final : public Provider {
  public:
   struct Operation {
@@ -17,9 +18,9 @@ class InMemoryProvider final : public Provider {
     std::string reason;
     base::Money amount;
     bool closed = false;
-    std::string provider_token;  // of an authorisation
+    std::string provider_token;  // Set for authorisations only.
   };
-  // What took effect for one order, under whatever keys.
+  // Numbers of approved operations for one order, across all keys.
   struct Effects {
     int authorised = 0, captured = 0, voided = 0;
   };
@@ -38,7 +39,7 @@ class InMemoryProvider final : public Provider {
   absl::StatusOr<ProviderAnswer> lookup(const std::string& key, base::Deadline deadline) override;
   absl::StatusOr<ProviderAnswer> cancel(const std::string& key, base::Deadline deadline) override;
 
-  // It speaks again about whom it was silent.
+  // Ends the outage for the cards that make the provider unresponsive.
   void end_silence() { silence_over_ = true; }
   const std::map<std::string, Operation>& operations() const { return operations_; }
   Effects effects_of(const std::string& order_id) const;
@@ -48,9 +49,9 @@ class InMemoryProvider final : public Provider {
   ProviderAnswer end(const std::string& authorisation, const base::Money& amount,
                      const std::string& key, int Effects::*effect);
 
-  std::map<std::string, Operation> operations_;  // by key
-  std::map<std::string, Effects> effects_;       // by order
-  std::map<std::string, bool> ended_;            // authorisations
+  std::map<std::string, Operation> operations_;  // By idempotency key.
+  std::map<std::string, Effects> effects_;  // By order id.
+  std::map<std::string, bool> ended_;  // By authorisation key: true once captured or voided.
   bool silence_over_ = false;
 };
 

@@ -15,12 +15,13 @@
 
 namespace bookstore::payment {
 
-// Payment's two sides on a real PostgreSQL: our rows, and the sandbox on connections of its own.
+// Test fixture that provides a real PostgreSQL database with empty payment tables, and a
+// SandboxProvider with its own connection pool. Skips the test if no database is available.
 class PaymentFixture : public ::testing::Test {
  protected:
   void SetUp() override {
     if (!postgres::TestDatabase::available()) GTEST_SKIP() << postgres::TestDatabase::kSkipReason;
-    // Durability is the server's business; these tests ask for thousands of commits.
+    // These tests commit thousands of transactions and do not test durability.
     const std::string conninfo = absl::StrCat(postgres::TestDatabase::shared().conninfo(),
                                               " options='-c synchronous_commit=off'");
     pool_ = std::make_unique<postgres::Pool>(postgres::PoolOptions{conninfo, 8}, clock_);
@@ -41,7 +42,7 @@ class PaymentFixture : public ::testing::Test {
   }
   std::string new_order() { return base::make_order_id(clock_, random_).value; }
 
-  // The token of a card in the vault for this order.
+  // Stores a card for `order` in the vault and returns its token.
   std::string vault_card(const std::string& order, const std::string& number = "4242424242424242") {
     const crypto::Secret platform_key(std::string(32, 'p'));
     Vault vault(*pool_, *sandbox_, random_, platform_key, "payment");

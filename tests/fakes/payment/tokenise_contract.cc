@@ -24,7 +24,7 @@ constexpr Kind kKinds[] = {
     {"38", 14, "123", "diners"},       {"34", 15, "1234", "amex"},
     {"2221", 16, "123", "mastercard"}, {"6210", 17, "123", "unionpay"},
     {"2201", 18, "123", "mir"},        {"5061", 19, "123", "verve"},
-    {"9704", 16, "123", ""},  // of a network that we do not know
+    {"9704", 16, "123", ""},  // Unknown card network.
 };
 
 std::string number_of(const Kind& kind) {
@@ -42,9 +42,9 @@ class Contract {
 
   std::vector<std::string> broken() {
     for (const Kind& kind : kKinds) takes(kind);
-    refuses("the provider's test card for a wrong code", "4000000000000127", "incorrect_cvc");
-    refuses("a wrong check digit", "4242424242424241", "incorrect_number");
-    refuses("what is no card number", "42", "incorrect_number");
+    refuses("the test card for an incorrect CVC", "4000000000000127", "incorrect_cvc");
+    refuses("a number with a wrong check digit", "4242424242424241", "incorrect_number");
+    refuses("a two-digit number", "42", "incorrect_number");
     return std::move(broken_);
   }
 
@@ -55,21 +55,21 @@ class Contract {
     const std::string order = base::make_order_id(clock_, random_).value;
     const auto reply = call(order, number, kind.cvc);
     if (!reply.ok()) return expect(false, what + reply.status().ToString());
-    expect(reply->refusal_code().empty(), what + "is refused, " + reply->refusal_code());
-    expect(!reply->token().empty(), what + "has no token");
-    expect(reply->brand() == kind.brand, what + "is called " + reply->brand());
-    // The order's row takes exactly four.
-    expect(reply->last4() == number.substr(number.size() - 4), what + "shows " + reply->last4());
+    expect(reply->refusal_code().empty(), what + "declined with " + reply->refusal_code());
+    expect(!reply->token().empty(), what + "no token returned");
+    expect(reply->brand() == kind.brand, what + "wrong brand " + reply->brand());
+    // The orders table requires exactly four digits.
+    expect(reply->last4() == number.substr(number.size() - 4), what + "wrong last4 " + reply->last4());
     const auto again = call(order, number, kind.cvc);
-    expect(again.ok() && again->token() == reply->token(), what + "another token for a repeat");
+    expect(again.ok() && again->token() == reply->token(), what + "retry failed or returned a different token");
   }
 
   void refuses(const std::string& what, const std::string& number, const std::string& refusal) {
     const auto reply = call(base::make_order_id(clock_, random_).value, number, "123");
-    if (!reply.ok()) return expect(false, what + " is an error: " + reply.status().ToString());
-    expect(reply->refusal_code() == refusal, what + " is answered: " + reply->refusal_code());
-    expect(reply->token().empty(), what + " has a token");
-    expect(reply->last4().empty() || reply->last4().size() == 4, what + " shows part of itself");
+    if (!reply.ok()) return expect(false, what + " failed with status " + reply.status().ToString());
+    expect(reply->refusal_code() == refusal, what + " got the wrong decline code: " + reply->refusal_code());
+    expect(reply->token().empty(), what + " got a token");
+    expect(reply->last4().empty() || reply->last4().size() == 4, what + " got a last4 of the wrong length");
   }
 
   absl::StatusOr<wire::TokeniseReply> call(const std::string& order, const std::string& number,

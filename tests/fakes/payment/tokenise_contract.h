@@ -9,9 +9,9 @@
 
 namespace bookstore::payment {
 
-// For tests: what a checkout relies on when it calls Payment.Tokenise. The service keeps these
-// promises and so does every fake of it, or tests with the fake would pass where the service and
-// its database refuse. The ones that `payment` breaks, in words; empty: all are kept.
+// Contract test for the behaviour of Payment.Tokenise that checkout relies on. It runs against the
+// real service and against each fake, so that tests cannot pass with a fake where the service would
+// fail. Returns one message per violation, or an empty vector if `payment` satisfies the contract.
 std::vector<std::string> broken_tokenise_promises(rpc::Client& payment, const base::Clock& clock,
                                                   base::Random& random);
 

@@ -58,7 +58,7 @@ std::filesystem::path socket_of(const std::string& conninfo) {
 }
 
 std::string with_socket_in(const std::string& conninfo, const std::filesystem::path& folder) {
-  return absl::StrCat(conninfo, " host='", folder.string(), "'");  // the last one counts
+  return absl::StrCat(conninfo, " host='", folder.string(), "'");  // The last value wins.
 }
 
 bool TestDatabase::available() {

@@ -9,9 +9,9 @@
 
 namespace bookstore::postgres {
 
-// A database with a random name on the server of BOOKSTORE_TEST_DATABASE (a libpq URL or conninfo
-// of a role that may create databases), migrated from db/migrations, dropped by the destructor.
-// For tests only. In a fixture:
+// A temporary database for tests. It is created with a random name on the server that
+// BOOKSTORE_TEST_DATABASE names (a libpq URL or conninfo whose role may create databases), migrated
+// from db/migrations, and dropped by the destructor. Use it in a fixture like this:
 //   void SetUp() override {
 //     if (!TestDatabase::available()) GTEST_SKIP() << TestDatabase::kSkipReason;
 //     ... TestDatabase::shared().conninfo() ...
@@ -21,18 +21,18 @@ class TestDatabase {
   static constexpr char kSkipReason[] = "BOOKSTORE_TEST_DATABASE is not set";
 
   static bool available();
-  // One for the whole test executable, made at the first call, dropped at exit.
+  // Returns a database shared by the whole test binary, created on first use and dropped at exit.
   static TestDatabase& shared();
 
-  // Failures are CHECKed: a test without its database cannot go on.
+  // CHECK-fails if the database cannot be created or migrated.
   explicit TestDatabase(bool migrated = true);
   ~TestDatabase();
 
   const std::string& conninfo() const { return conninfo_; }
   const base::Clock& clock() const { return clock_; }
-  // False: ends every session and refuses new ones, as a database does that goes down.
+  // With false, terminates all sessions and refuses new ones, to simulate an outage.
   void let_in(bool yes) const;
-  // A pool of 8 on this database.
+  // Returns a pool of up to 8 connections to this database.
   Pool& pool() { return *pool_; }
   base::Deadline deadline() const { return base::Deadline::after(clock_, 20'000); }
 
@@ -43,15 +43,15 @@ class TestDatabase {
   std::unique_ptr<Pool> pool_;
 };
 
-// What the server has read of its tables and indexes for this database so far. `pool` has one
-// connection, which tells only now what it did.
+// Returns the number of table and index rows read in this database so far. `pool` must have a
+// single connection, whose pending statistics are flushed first.
 int64_t rows_read(Pool& pool);
 
-// `conninfo` (URL or key=value) for another database of the same server.
+// Returns `conninfo` (URL or key=value) with the database name replaced.
 std::string with_database(const std::string& conninfo, const std::string& database);
-// The socket by which this conninfo of a TestDatabase reaches the server; empty: it does by TCP.
+// Returns the Unix socket that a TestDatabase's conninfo uses, or empty if it uses TCP.
 std::filesystem::path socket_of(const std::string& conninfo);
-// The same, by a socket of that name in another folder.
+// Returns `conninfo` with the socket's folder replaced by `folder`.
 std::string with_socket_in(const std::string& conninfo, const std::filesystem::path& folder);
 
 }  // namespace bookstore::postgres

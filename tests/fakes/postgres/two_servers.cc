@@ -20,7 +20,7 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr char kHost[] = "127.0.0.1";
-constexpr int kAskEveryMs = 20;  // a starting server tells nobody
+constexpr int kAskEveryMs = 20;  // A starting server gives no signal, so it is polled.
 
 constexpr Statement kConfirmed{
     "SELECT count(*) AS standbys FROM pg_stat_replication WHERE sync_state IN ('sync', 'quorum')"};
@@ -29,7 +29,7 @@ bool is_child_of(const fs::path& process, pid_t parent) {
   std::ifstream file(process / "stat");
   std::string line;
   std::getline(file, line);
-  const size_t name_ends = line.rfind(')');  // then: state, parent
+  const size_t name_ends = line.rfind(')');  // The state and the parent PID follow.
   return name_ends != std::string::npos && std::atoi(line.c_str() + name_ends + 4) == parent;
 }
 
@@ -92,7 +92,7 @@ absl::Status TwoServers::make_first() const {
   BOOKSTORE_RETURN_IF_ERROR(
       run_program("initdb", {"-D", data(kFirst), "-U", "postgres", "--auth=trust", "-E", "UTF8",
                              "--locale=C.UTF-8", "--data-checksums", "--no-sync"}));
-  // The standby gets a copy. pg_rewind, too, reads what is said here alone.
+  // Settings go into this file because the standby copies it and pg_rewind reads only this file.
   std::ofstream settings(data(kFirst) / "postgresql.conf", std::ios::app);
   settings << "listen_addresses = '127.0.0.1'\nunix_socket_directories = ''\nfsync = off\n"
               "shared_buffers = 64MB\nmax_connections = 120\nwal_sender_timeout = 5s\n"
@@ -101,7 +101,7 @@ absl::Status TwoServers::make_first() const {
   return settings.flush() ? absl::OkStatus() : absl::UnavailableError("no configuration written");
 }
 
-// Every database that it makes has the extension, which only an administrator may create.
+// Installs the extension in template1, because only a superuser may create it.
 absl::Status TwoServers::provide_role() const {
   BOOKSTORE_RETURN_IF_ERROR(run(kFirst,
                                 "CREATE ROLE shop LOGIN CREATEDB; "
@@ -137,9 +137,9 @@ absl::Status TwoServers::start_server(int server) {
   for (absl::Status last; !by.passed(clock_); poll(nullptr, 0, kAskEveryMs)) {
     last = Connection::open(conninfo(server), clock_, by).status();
     if (last.ok()) return last;
-    if (!alive(server)) return base::annotate(last, "the server ended");
+    if (!alive(server)) return base::annotate(last, "the server exited");
   }
-  return absl::DeadlineExceededError("the server does not start");
+  return absl::DeadlineExceededError("timed out waiting for the server to start");
 }
 
 bool TwoServers::alive(int server) const {
@@ -174,7 +174,7 @@ absl::Status TwoServers::wait_until_confirmed(int server) const {
   return absl::DeadlineExceededError("no synchronous standby");
 }
 
-// The postmaster first.
+// Returns the server's PIDs, the postmaster first.
 std::vector<pid_t> TwoServers::processes(int server) const {
   const pid_t postmaster = servers_[server].process.pid;
   std::vector<pid_t> all = {postmaster};
@@ -188,7 +188,7 @@ std::vector<pid_t> TwoServers::processes(int server) const {
 
 absl::Status TwoServers::kill(int server) {
   if (servers_[server].process.pid <= 0) return absl::OkStatus();
-  ::kill(servers_[server].process.pid, SIGSTOP);  // it makes no more children
+  ::kill(servers_[server].process.pid, SIGSTOP);  // Keeps it from forking more children.
   for (const pid_t pid : processes(server)) ::kill(pid, SIGKILL);
   return wait_for_end(server);
 }
@@ -196,7 +196,7 @@ absl::Status TwoServers::kill(int server) {
 absl::Status TwoServers::wait_for_end(int server) {
   const platform::Child process = std::exchange(servers_[server].process, {});
   pollfd ended{.fd = process.pidfd.get(), .events = POLLIN, .revents = 0};
-  if (poll(&ended, 1, 10'000) <= 0) return absl::DeadlineExceededError("a server does not end");
+  if (poll(&ended, 1, 10'000) <= 0) return absl::DeadlineExceededError("timed out waiting for a server to exit");
   waitpid(process.pid, nullptr, 0);
   return absl::OkStatus();
 }

@@ -15,9 +15,10 @@
 
 namespace bookstore::postgres {
 
-// Two real PostgreSQL servers in a temporary folder, on free ports of this machine: the first
-// sells, the second streams from it and confirms every commit. As docs/database-standby.md sets
-// them up. For tests only; one thread, which lives as long.
+// Test fixture with two real PostgreSQL servers in a temporary folder, on free local ports. The
+// first is the primary and the second its synchronous standby, set up as in
+// docs/database-standby.md. Not thread-safe. The servers exit when the thread that started them
+// does.
 class TwoServers {
  public:
   static constexpr int kFirst = 0, kSecond = 1;
@@ -27,35 +28,37 @@ class TwoServers {
   TwoServers(const TwoServers&) = delete;
   TwoServers& operator=(const TwoServers&) = delete;
 
-  // From nothing to a standby that confirms. `prepare` is given the folder of the first's data,
-  // which is not there yet: for a disk of its own.
+  // Callback that receives the path of the primary's data folder before it exists, for example to
+  // mount a separate disk there.
   using PrepareFolder = std::function<absl::Status(const std::filesystem::path&)>;
+  // Creates and starts both servers, and waits until the standby is synchronous.
   absl::Status start(const PrepareFolder& prepare = {});
 
-  // Of both, for the role `shop`, which may make databases.
+  // Returns a conninfo that lists both servers, for the role `shop`, which may create databases.
   std::string conninfo() const;
-  // Of one alone, for the administrator.
+  // Returns a superuser conninfo for one server.
   std::string conninfo(int server, const std::string& database = "postgres") const;
   base::Deadline deadline() const { return base::Deadline::after(clock_, 30'000); }
   const base::Clock& clock() const { return clock_; }
   std::filesystem::path data(int server) const;
 
-  // What an administrator says to this server alone.
+  // Runs `sql` as superuser on one server.
   absl::Status run(int server, const std::string& sql) const;
-  // A setting of its configuration, in force from now on.
+  // Changes a setting with ALTER SYSTEM and reloads the configuration.
   absl::Status set(int server, const std::string& name, const std::string& value) const;
-  // Whether the primary's commits wait for a standby: synchronous_standby_names.
+  // Turns synchronous replication on or off (synchronous_standby_names). Turning it on waits until
+  // a standby is synchronous.
   absl::Status wait_for_standby(int server, bool yes) const;
 
-  // kill -9 of all its processes, as when its machine loses power.
+  // Sends SIGKILL to all of the server's processes, to simulate a power failure.
   absl::Status kill(int server);
-  // Waits until it takes writes.
+  // Promotes a standby and waits until it accepts writes.
   absl::Status promote(int server) const;
-  // What has ended starts again by itself, and knows nothing of what happened meanwhile.
+  // Restarts a stopped server in its old role, even if the other one was promoted meanwhile.
   absl::Status start_again(int server);
-  // What was killed follows the other one from now on (pg_rewind).
+  // Restarts a killed server as a standby of the other one, using pg_rewind.
   absl::Status rejoin(int server);
-  // Its processes stand still, or go on.
+  // Suspends (SIGSTOP) or resumes (SIGCONT) all of the server's processes.
   void freeze(int server, bool yes) const;
 
  private:
@@ -76,7 +79,7 @@ class TwoServers {
   base::SystemClock clock_;
   base::SystemRandom random_;
   std::filesystem::path folder_, bin_;
-  std::optional<platform::User> user_;  // PostgreSQL refuses to run as root
+  std::optional<platform::User> user_;  // PostgreSQL refuses to run as root.
   std::array<Server, 2> servers_;
 };
 

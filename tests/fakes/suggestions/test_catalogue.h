@@ -8,20 +8,21 @@
 
 namespace bookstore::suggestions {
 
-// For tests: books, stock and vectors in the test database, written as their owners write them.
+// Test helper that writes books and stock to the test database, as the catalogue import and the
+// inventory service would. The constructor deletes all books, stock and embeddings.
 class TestCatalogue {
  public:
   explicit TestCatalogue(postgres::TestDatabase& database) : database_(database) { clear(); }
 
   void clear();
-  // Inserts or changes the book with the next revision and tells the listeners.
+  // Inserts or updates the book with a new revision, sets its stock and notifies catalogue_changed.
   void put(const Book& book, int64_t stock = 5);
-  // A new revision that changes nothing of the text.
+  // Creates a new revision without changing the embedded text.
   void change_price(const std::string& book_id);
   void remove(const std::string& book_id);
   void set_stock(const std::string& book_id, int64_t free);
 
-  // A unit vector that points along `axis`, with `lean` towards the next one.
+  // Returns the unit vector along `axis`, tilted towards the next axis by the ratio `tilt`.
   static std::vector<float> direction(size_t axis, float lean = 0);
 
  private:

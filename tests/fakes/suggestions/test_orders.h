@@ -7,19 +7,20 @@
 
 namespace bookstore::suggestions {
 
-// For tests: completed orders in the test database, as their owner and the projection write them.
+// Test helper that writes completed orders to the test database, as checkout and the executor's
+// projection would. The constructor calls clear().
 class TestOrders {
  public:
   explicit TestOrders(postgres::TestDatabase& database) : database_(database) { clear(); }
 
-  // Also what suggestions counted of them.
+  // Deletes all orders and the purchase statistics derived from them.
   void clear();
-  // An order of the shopper `email`, under `customer_id` ("" for one from before there were any),
-  // completed now, and its event. Its id.
+  // Inserts an order that completed now, notifies orders_completed and returns the order id. An
+  // empty `customer_id` is stored as NULL, as in orders that predate customer ids.
   std::string complete(const std::string& customer_id, const std::string& email,
                        const std::vector<std::string>& book_ids);
 
-  // The n-th customer's id.
+  // Returns the id of the n-th test customer.
   static std::string customer(int n);
 
  private:

@@ -9,8 +9,8 @@
 
 namespace bookstore::telemetry {
 
-// For tests: keeps the lines that are logged while it lives, instead of writing them. One at a
-// time; any thread may log.
+// Captures log lines in memory, instead of writing them to stderr, for the lifetime of the object.
+// Only one instance may exist at a time. Thread-safe.
 class CapturedLog {
  public:
   CapturedLog() {
@@ -23,7 +23,8 @@ class CapturedLog {
   CapturedLog(const CapturedLog&) = delete;
   CapturedLog& operator=(const CapturedLog&) = delete;
 
-  // The lines of an event, each from the event's name on: "pool_exhausted pool=main …".
+  // Returns the captured lines of `event`, each starting at the event name, such as "pool_exhausted
+  // pool=main".
   std::vector<std::string> of(std::string_view event) const {
     const std::lock_guard lock(mutex_);
     std::vector<std::string> found;
@@ -37,7 +38,7 @@ class CapturedLog {
   }
 
  private:
-  mutable std::mutex mutex_;  // guards lines_
+  mutable std::mutex mutex_;  // Guards lines_.
   std::vector<std::string> lines_;
 };
 

@@ -24,7 +24,7 @@ void Cluster::add(const raft::Options& options, const raft::ConfState& config) {
   start(member);
 }
 
-// From storage alone: the state machine starts with the snapshot.
+// Starts the node from storage alone. The state machine is restored from the snapshot.
 void Cluster::start(Member& member) {
   const raft::SnapshotPtr snapshot = member.storage->snapshot();
   install(member, *snapshot);
@@ -61,7 +61,8 @@ void Cluster::crash(raft::NodeId id, bool keep_writes) {
     }
   }
   member.node = nullptr;
-  // A term that was not durable was told to nobody.
+  // The term may go back to its durable value, because no vote or acknowledgement was sent for a
+  // later one.
   member.term_seen = member.storage->start().hard_state.term;
   member.append_work.clear();
   member.apply_work.clear();
@@ -126,7 +127,7 @@ void Cluster::write(Member& member, const std::optional<raft::HardState>& hard,
 
 void Cluster::apply(Member& member, const std::vector<raft::Entry>& entries) {
   for (const raft::Entry& entry : entries) {
-    // A snapshot has overtaken what was waiting to be applied.
+    // Skip entries covered by a snapshot that was installed while they were queued.
     if (entry.index <= member.applied_index) continue;
     BOOKSTORE_CHECK(entry.index == member.applied_index + 1, describe(entry), " after ",
                     member.applied_index);
@@ -163,7 +164,7 @@ bool Cluster::work_apply(raft::NodeId id) {
   return true;
 }
 
-// What a node tells itself arrives at once and always: it is no network.
+// Delivers local messages immediately and reliably, and puts the others on the network.
 void Cluster::send(std::vector<raft::Message> messages) {
   for (raft::Message& message : messages) {
     const bool own = message.from == message.to || raft::is_local_thread(message.from);
@@ -217,7 +218,7 @@ void Cluster::run() {
     while (!network_.empty()) deliver(0), busy = true;
     if (!busy) return;
   }
-  BOOKSTORE_CHECK(false, "the group never becomes quiet");
+  BOOKSTORE_CHECK(false, "cluster did not stabilize");
 }
 
 raft::NodeId Cluster::leader() const {
@@ -240,17 +241,17 @@ std::vector<raft::EntryId> Cluster::log_of(raft::NodeId id) {
   return ids;
 }
 
-// Election Safety, State Machine Safety with Leader Completeness (paper fig. 3), and what must
-// not fall. Log Matching follows, since whatever is committed is compared entry by entry.
+// Checks Election Safety, State Machine Safety and Leader Completeness (paper fig. 3), and that
+// terms never decrease. Comparing committed entries one by one also checks Log Matching for them.
 void Cluster::check_safety() {
   for (auto& [id, member] : members_) {
     if (member.node == nullptr) continue;
     const raft::Core& core = member.node->core();
-    BOOKSTORE_CHECK(core.term() >= member.term_seen, id, " falls to term ", core.term());
+    BOOKSTORE_CHECK(core.term() >= member.term_seen, "term of node ", id, " decreased to ", core.term());
     member.term_seen = core.term();
     if (core.role() == raft::Role::kLeader) {
       const raft::NodeId known = leaders_.emplace(core.term(), id).first->second;
-      BOOKSTORE_CHECK(known == id, known, " and ", id, " lead term ", core.term());
+      BOOKSTORE_CHECK(known == id, known, " and ", id, " are both leaders in term ", core.term());
     }
     remember_committed(member);
   }
@@ -268,8 +269,8 @@ void Cluster::remember_committed(const Member& member) {
   }
   for (const raft::Entry& entry : entries) {
     const raft::Entry& promised = committed_.emplace(entry.index, entry).first->second;
-    BOOKSTORE_CHECK(promised == entry, "committed ", describe(promised), ", and on ",
-                    member.options.id, " ", describe(entry));
+    BOOKSTORE_CHECK(promised == entry, "committed ", describe(promised), " differs on node ",
+                    member.options.id, ": ", describe(entry));
   }
 }
 

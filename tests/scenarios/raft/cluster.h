@@ -12,15 +12,16 @@
 
 namespace bookstore::raft_scenarios {
 
-// A group in memory: nodes with durable storage, a volatile state machine that lists what it
-// applied, and a network whose links can be cut. Nothing happens unless it is called for; the same
-// calls give the same history. After each of them the safety of the whole group is CHECKed.
+// Cluster is a deterministic in-memory Raft cluster for the scenario and fault tests. Each node has
+// durable storage and a volatile state machine that lists the applied payloads. Network links can
+// be cut. The test drives every step, and Raft's safety properties are CHECKed after each Ready,
+// write, delivery and restart. Not thread-safe.
 class Cluster {
  public:
   struct Member {
     raft::Options options;
     std::unique_ptr<raft::MemoryStorage> storage;
-    std::unique_ptr<raft::Node> node;  // null while it is down
+    std::unique_ptr<raft::Node> node;  // Null while the node is down.
     std::deque<raft::Message> append_work;
     std::deque<raft::Message> apply_work;
     std::vector<std::string> applied;
@@ -37,14 +38,16 @@ class Cluster {
   raft::Node& node(raft::NodeId id);
   bool is_up(raft::NodeId id) const { return members_.at(id).node != nullptr; }
 
-  // The next id; with an empty configuration it is told its group by a leader.
+  // Adds a node with the next id. With an empty `config`, it gets its configuration from a leader.
   void add(const raft::Options& options, const raft::ConfState& config);
-  // Replaces the node's log with empty-named entries of these terms; its own term is `term`.
+  // Restarts a new node with empty entries of the given `terms` and with current term `term`.
   void set_log(raft::NodeId id, const std::vector<raft::Term>& terms, raft::Term term);
-  // Loses everything that is not durable. `keep_writes`: what was handed to storage became durable.
+  // Discards the node's volatile state. If `keep_writes` is set, its queued writes become durable
+  // first.
   void crash(raft::NodeId id, bool keep_writes = false);
   void restart(raft::NodeId id);
-  // Snapshots what is applied and forgets the log up to `index`.
+  // Takes a snapshot of the applied state and compacts the log up to `index`, at most to that
+  // snapshot.
   void compact(raft::NodeId id, raft::Index index);
 
   void cut(raft::NodeId a, raft::NodeId b) { cut_.insert({a, b}), cut_.insert({b, a}); }
@@ -52,21 +55,22 @@ class Cluster {
   void isolate(raft::NodeId id);
   void heal() { cut_.clear(); }
   void drop_in_flight();
-  // What became of a snapshot is told to its sender, as a transport must.
+  // Enables reporting each snapshot's delivery result to its sender, as a real transport must.
   void report_snapshots() { reports_snapshots_ = true; }
   size_t in_flight() const { return network_.size(); }
 
-  // One Ready of a node: written and applied, or queued where its writes are asynchronous.
+  // Processes one Ready. With asynchronous writes, queues the storage work instead of doing it.
   void process_ready(raft::NodeId id);
+  // Each processes one queued storage message, or returns false if there is none.
   bool work_append(raft::NodeId id);
   bool work_apply(raft::NodeId id);
-  // Delivers message `which` of those in flight (and keeps it there, to come again, if `twice`).
+  // Delivers the in-flight message at `position`. If `duplicate` is set, it also stays in flight.
   void deliver(size_t which, bool twice = false);
   void deliver_all_to(raft::NodeId id);
-  // Until nobody has anything to do.
+  // Runs until no node has work and no message is in flight.
   void run();
 
-  // The leader of the highest term; 0 for none.
+  // Returns the leader with the highest term, or kNoNode.
   raft::NodeId leader() const;
   std::vector<raft::EntryId> log_of(raft::NodeId id);
   void check_safety();
@@ -86,7 +90,7 @@ class Cluster {
   std::map<raft::NodeId, Member> members_;
   std::vector<raft::Message> network_;
   std::set<std::pair<raft::NodeId, raft::NodeId>> cut_;
-  // What the group has promised: leaders by term, entries that somebody knew to be committed.
+  // History for the safety checks: the leader of each term, and every entry seen committed.
   std::map<raft::Term, raft::NodeId> leaders_;
   std::map<raft::Index, raft::Entry> committed_;
 };

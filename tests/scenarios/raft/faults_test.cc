@@ -1,5 +1,5 @@
-// Random faults against the group: the scenarios tell what should happen, this looks for what
-// nobody thought of. A failing seed is in the message.
+// Injects random faults into the cluster to find cases that the scenarios do not cover. A failure
+// message includes the seed.
 #include "base/random.h"
 #include "gtest/gtest.h"
 #include "tests/scenarios/raft/cluster.h"
@@ -19,18 +19,19 @@ class Torture {
                           .max_inflight_messages = 1 + random_.below(8),
                           .check_quorum = chance(2),
                           .pre_vote = chance(2)};
-    // With neither, a node that was removed and does not know it may depose leaders for ever.
+    // Without CheckQuorum and PreVote, a node that missed its own removal can depose leaders
+    // forever.
     can_recover_ = options.check_quorum || options.pre_vote;
     cluster_.report_snapshots();
     for (size_t i = 0; i < kNodes; ++i) cluster_.add(options, {{1, 2, 3}, {}, {}, {}, false});
   }
 
-  // Safety is CHECKed by the cluster after each of these.
+  // Runs random steps and faults. Cluster CHECKs safety as they run.
   void suffer(int steps) {
     for (int i = 0; i < steps; ++i) one_fault_or_step();
   }
 
-  // Without faults a group elects a leader and everybody it has catches up.
+  // Heals all faults, then expects a leader to be elected and every member to catch up.
   void recover() {
     if (!can_recover_) return;
     cluster_.heal();
@@ -134,7 +135,7 @@ class Torture {
   bool proposed_ = false;
 };
 
-TEST(Faults, NothingIsLostWhateverHappensAndTheGroupRecovers) {
+TEST(Faults, ClusterStaysSafeAndRecoversUnderRandomFaults) {
   for (uint64_t seed = 1; seed <= 120; ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     Torture torture(seed);

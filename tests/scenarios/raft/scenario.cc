@@ -27,7 +27,7 @@ std::string join(const Words& words, size_t from) {
 
 class Story {
  public:
-  // Empty, or what is wrong.
+  // Executes one command. Returns an error message, or an empty string on success.
   std::string run(const std::string& line) {
     words_ = words_of(line);
     using Deed = void (Story::*)();
@@ -46,7 +46,7 @@ class Story {
     };
     wrong_.clear();
     const auto deed = kDeeds.find(word(0));
-    if (deed == kDeeds.end()) return absl::StrCat("there is no word '", word(0), "'");
+    if (deed == kDeeds.end()) return absl::StrCat("unknown command '", word(0), "'");
     (this->*deed->second)();
     return wrong_;
   }
@@ -56,7 +56,7 @@ class Story {
   uint64_t number(size_t i) {
     const std::string text = word(i);
     if (text.empty() || text.find_first_not_of("0123456789") != std::string::npos) {
-      wrong_ = absl::StrCat("word ", i + 1, " should be a number, is '", text, "'");
+      wrong_ = absl::StrCat("word ", i + 1, " must be a number, got '", text, "'");
       return 1;
     }
     return std::stoull(text);
@@ -64,7 +64,7 @@ class Story {
   raft::Node& node(size_t i) { return cluster_.node(number(i)); }
   const raft::Core& core(size_t i) { return node(i).core(); }
   void want(const std::string& what, const std::string& expected, const std::string& is) {
-    if (expected != is) wrong_ = absl::StrCat(what, ": expected '", expected, "', is '", is, "'");
+    if (expected != is) wrong_ = absl::StrCat(what, ": expected '", expected, "', got '", is, "'");
   }
 
   // nodes 3 [prevote] [checkquorum] [async] [lease] [inflight=N] [learners=N,M]
@@ -93,7 +93,7 @@ class Story {
     }
     for (uint64_t n = number(1); n > 0; --n) cluster_.add(options_, config);
   }
-  // add: a node that knows how the group began, and is no member yet
+  // add: creates a node that has the initial configuration and is not yet a member.
   void add() { cluster_.add(options_, config_); }
   // log N TERM… at TERM
   void log() {
@@ -132,11 +132,11 @@ class Story {
     const bool refused = arrow != words_.end();
     if (refused == (result == raft::StepResult::kOk)) wrong_ = raft::name_of(result);
   }
-  // propose N TEXT [-> refused]
+  // propose N TEXT [-> rejected]
   void propose() { outcome(node(1).propose(word(2))); }
-  // read N CONTEXT [-> refused]
+  // read N CONTEXT [-> rejected]
   void read() { outcome(node(1).read_index(word(2))); }
-  // change N v4 r1 [explicit|implicit] [-> refused]
+  // change N v4 r1 [explicit|implicit] [-> rejected]
   void change() {
     raft::ConfChange change;
     std::string changes;
@@ -193,7 +193,7 @@ class Story {
     } else if (what == "flight") {
       want(what, word(2), absl::StrCat(cluster_.in_flight()));
     } else {
-      wrong_ = absl::StrCat("nobody can expect '", what, "'");
+      wrong_ = absl::StrCat("unknown expectation '", what, "'");
     }
   }
 
@@ -205,7 +205,7 @@ class Story {
 
   Cluster cluster_{1};
   raft::Options options_;
-  raft::ConfState config_;  // how the group began
+  raft::ConfState config_;  // Initial configuration.
   Words words_;
   std::string wrong_;
 };

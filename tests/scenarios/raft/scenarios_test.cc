@@ -1,4 +1,4 @@
-// Each scenario of *.txt beside this file is a test of its own name.
+// Registers each scenario in this folder's *.txt files as a test with the scenario's name.
 #include <filesystem>
 #include <fstream>
 #include <sstream>
@@ -36,16 +36,16 @@ bool register_scenarios() {
 
 const bool kRegistered = register_scenarios();
 
-TEST(Scenarios, AreThere) {
+TEST(Scenarios, AreRegistered) {
   EXPECT_TRUE(kRegistered);
 }
 
-TEST(Scenarios, AWrongExpectationFails) {
+TEST(Scenarios, ReportFailedExpectationAndUnknownCommand) {
   const auto scenarios = parse_scenarios(
       "scenario wrong\nnodes 3\ncampaign 1\nrun\nexpect leader 2\nscenario unknown\nfly 1\n");
   ASSERT_EQ(scenarios.size(), 2u);
-  EXPECT_EQ(run_scenario(scenarios[0]), "line 5: expect leader 2: leader: expected '2', is '1'");
-  EXPECT_EQ(run_scenario(scenarios[1]), "line 7: fly 1: there is no word 'fly'");
+  EXPECT_EQ(run_scenario(scenarios[0]), "line 5: expect leader 2: leader: expected '2', got '1'");
+  EXPECT_EQ(run_scenario(scenarios[1]), "line 7: fly 1: unknown command 'fly'");
 }
 
 }  // namespace

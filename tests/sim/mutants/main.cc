@@ -1,5 +1,5 @@
-// Shows that the simulator finds historical bugs: each is switched on and seeds are run until a
-// property breaks. One process a start, so that a CHECK that stops it counts as found.
+// Mutation testing of the simulator: enables each mutant in turn and runs seeds until an invariant
+// is violated. Seeds run in child processes, so a failed CHECK also counts as detection.
 #include <algorithm>
 #include <cstdio>
 #include <string>
@@ -14,15 +14,15 @@
 namespace bookstore::sim {
 namespace {
 
-size_t active = 0;  // none
+size_t active = 0;  // The number of the enabled mutant; 0 for none.
 
 constexpr char kHelp[] =
     "raft_sim_mutants [--starts N] [--seeds-max N] [--mutant NUMBER] [--jobs N]\n"
-    "  Breaks one rule at a time in the Raft core, its log, its driver, or what is sold through\n"
-    "  them; the simulator must find out. Prints the seeds to detection, the median of several\n"
-    "  starts (default 3).\n"
-    "  Exit: 0 each was caught in every start or is known to be rare, 1 one was not, 2 wrong "
-    "usage\n";
+    "  Enables one mutant at a time in the Raft core, its log and driver, or order execution, and\n"
+    "  checks that the simulator detects it. Prints the number of seeds until detection, as the\n"
+    "  median of several starts (default 3).\n"
+    "  Exit: 0 every mutant was caught in every start or is marked rare, 1 a mutant was not\n"
+    "  caught, 2 usage error\n";
 
 struct Options {
   uint64_t starts = 3;
@@ -32,50 +32,51 @@ struct Options {
 };
 
 struct Detection {
-  uint64_t seeds = 0;  // 0: not found
-  std::string what;
+  uint64_t seeds = 0;  // 0 if the mutant was not detected.
+  std::string violation;
 };
 
-// The seeds are tried in order, so the first that fails is the number of seeds that it took.
-Detection detect(const Options& options, World world, uint64_t first_seed) {
+// Runs batches of consecutive seeds from `first_seed` and returns the position of the first
+// failure.
+Detection detect(const Options& options, Workload workload, uint64_t first_seed) {
   uint64_t tried = 0;
   for (uint64_t batch = 8; tried < options.seeds_max; batch = std::min<uint64_t>(batch * 2, 128)) {
-    const Report report = run_seeds({.world = world,
+    const Report report = run_seeds({.workload = workload,
                                      .first_seed = first_seed + tried,
                                      .seeds = batch,
                                      .minutes = 1,
                                      .jobs = options.jobs});
     if (!report.failures.empty()) {
-      return {report.failures.front().seed - first_seed + 1, report.failures.front().what};
+      return {report.failures.front().seed - first_seed + 1, report.failures.front().violation};
     }
     tried += batch;
   }
   return {};
 }
 
-// A rare one gets a few seeds, in case luck helps, and is reported either way.
-constexpr uint64_t kSeedsForARareOne = 16;
+// A rare mutant runs only a few seeds and does not fail the suite if it goes undetected.
+constexpr uint64_t kRareMutantSeeds = 16;
 
 bool run_mutant(Options options, size_t number, const MutantCase& mutant) {
   active = number;
-  if (!mutant.rare.empty()) options.seeds_max = std::min(options.seeds_max, kSeedsForARareOne);
-  const World world = mutant.table == "shop.toml" ? World::kShop : World::kGroup;
+  if (!mutant.rare.empty()) options.seeds_max = std::min(options.seeds_max, kRareMutantSeeds);
+  const Workload workload = mutant.table == "shop.toml" ? Workload::kShop : Workload::kRaft;
   std::vector<uint64_t> seeds;
-  std::string what;
+  std::string violation;
   bool caught = true;
   for (uint64_t start = 0; start < options.starts; ++start) {
-    const Detection found = detect(options, world, 1 + start * 1'000'000);
+    const Detection found = detect(options, workload, 1 + start * 1'000'000);
     caught = caught && found.seeds > 0;
     seeds.push_back(found.seeds);
-    if (!found.what.empty()) what = found.what;
+    if (!found.violation.empty()) violation = found.violation;
   }
   std::sort(seeds.begin(), seeds.end());
   std::printf("%2zu  %-54.*s %-30.*s %6llu  %s\n", number, static_cast<int>(mutant.name.size()),
               mutant.name.data(), static_cast<int>(mutant.seen.size()), mutant.seen.data(),
               static_cast<unsigned long long>(seeds[seeds.size() / 2]),
-              caught                ? what.substr(0, 90).c_str()
+              caught                ? violation.substr(0, 90).c_str()
               : mutant.rare.empty() ? "NOT CAUGHT IN EVERY START"
-                                    : ("rare: " + std::string(mutant.rare)).c_str());
+                                    : ("rare; covered by " + std::string(mutant.rare)).c_str());
   std::fflush(stdout);
   return caught;
 }
@@ -86,18 +87,18 @@ int run(int argc, char** argv) {
     const std::string_view argument = argv[i];
     const char* value = i + 1 < argc ? argv[i + 1] : "";
     if (argument == "--help") return std::fputs(kHelp, stdout) < 0;
-    const bool understood =
+    const bool valid =
         (argument == "--starts" && absl::SimpleAtoi(value, &options.starts)) ||
         (argument == "--seeds-max" && absl::SimpleAtoi(value, &options.seeds_max)) ||
         (argument == "--mutant" && absl::SimpleAtoi(value, &options.mutant)) ||
         (argument == "--jobs" && absl::SimpleAtoi(value, &options.jobs));
-    if (!understood || options.starts == 0 || options.jobs == 0) {
-      std::fprintf(stderr, "raft_sim_mutants: %s %s: not understood\n%s", argv[i], value, kHelp);
+    if (!valid || options.starts == 0 || options.jobs == 0) {
+      std::fprintf(stderr, "raft_sim_mutants: %s %s: invalid argument\n%s", argv[i], value, kHelp);
       return 2;
     }
     ++i;
   }
-  std::printf("%2s  %-54s %-30s %6s  %s\n", "", "bug", "seen", "seeds", "what found it");
+  std::printf("%2s  %-54s %-30s %6s  %s\n", "", "mutant", "source", "seeds", "violation");
   size_t number = 0;
   size_t caught = 0;
   size_t rare = 0;

@@ -9,8 +9,8 @@
 namespace bookstore::catalogue {
 namespace {
 
-// A column's own name and the others that shops and their programs give it, compared as
-// plain_name() leaves them. A name that may mean something else ("name", "cost") is not here.
+// A column's canonical name and the aliases that booksellers' software uses. Names are compared
+// after normalize_name(). Ambiguous names such as "name" and "cost" are deliberately omitted.
 struct Names {
   std::string_view own;
   std::vector<std::string_view> others;
@@ -52,7 +52,8 @@ const std::array<Names, kColumnKinds>& all_names() {
   return names;
 }
 
-// "Price_Minor", "price minor" and "Price-Minor" are one name.
+// Lowercases ASCII letters and drops ASCII punctuation and spaces, so that "Price_Minor", "price
+// minor" and "Price-Minor" compare equal.
 std::string plain_name(std::string_view name) {
   std::string plain;
   for (const char c : base::clean_code(name)) {
@@ -63,14 +64,15 @@ std::string plain_name(std::string_view name) {
 }
 
 constexpr size_t kOwnName = 0;
-constexpr size_t kNameBytesMax = 200;  // longer than that it is no name
+constexpr size_t kNameBytesMax = 200;  // Longer values are not used as row labels.
 constexpr size_t kQuotedBytesMax = 60;
+// Prefixes of the read_field() errors that state a requirement; see format_field_error().
 constexpr std::array<std::string_view, 4> kAsks = {"is a ", "is at most ", "is 1 to ",
                                                    "is more than "};
 
 struct NamedColumn {
-  size_t column = kColumnKinds;  // none
-  size_t rank = kOwnName;        // the place among the column's names
+  size_t column = kColumnKinds;  // kColumnKinds if the name is not recognized.
+  size_t rank = kOwnName;  // Position in the column's list of names.
 };
 
 NamedColumn column_named(const std::string& plain) {
@@ -83,7 +85,7 @@ NamedColumn column_named(const std::string& plain) {
   return {};
 }
 
-// "Price (EUR)", "Preis in €", "price_usd": the name, and the money that it says.
+// A header name split from its currency suffix, as in "Price (EUR)", "Preis in €" or "price_usd".
 struct MoneyName {
   std::string_view name;
   std::optional<std::string> currency;
@@ -112,14 +114,15 @@ std::string quoted(std::string_view name) {
   return "'" + base::clean_text(name) + "'";
 }
 
-// "is a whole number" → "must be a whole number, not "some"": what is asked for, and what is there.
+// Turns a requirement such as `is a whole number` into `must be a whole number, not "some"`,
+// quoting `field` unless it is too long. Returns other errors unchanged.
 std::string demand(std::string wrong, const std::string& field) {
   const bool asks = std::any_of(kAsks.begin(), kAsks.end(),
                                 [&](std::string_view ask) { return wrong.starts_with(ask); });
   if (!asks) return wrong;
   const std::string seen = base::clean_text(field);
   wrong = "must be" + wrong.substr(std::string_view("is").size());
-  if (seen.empty()) return wrong + ", and is empty";
+  if (seen.empty()) return wrong + ", but is empty";
   return seen.size() > kQuotedBytesMax ? wrong : wrong + ", not \"" + seen + "\"";
 }
 
@@ -145,7 +148,8 @@ std::variant<BookTable, std::string> BookTable::read_header(std::span<const std:
       rank = meaning.rank;
       continue;
     }
-    // A column's own name is meant before any other; all numbers of a book are its ISBN.
+    // Two headers map to the same column. The canonical name wins over an alias, and ISBN aliases
+    // are ranked by their order in the list. Any other duplicate is an error.
     const bool one_is_own = (rank == kOwnName) != (meaning.rank == kOwnName);
     const bool isbn = meaning.column == static_cast<size_t>(Column::kIsbn13);
     if (rank == meaning.rank || !(one_is_own || isbn)) {
@@ -169,10 +173,10 @@ std::variant<BookTable, std::string> BookTable::read_header(std::span<const std:
     if (said) table.currency_ = *said;
   }
   if (std::string missing = table.missing(); !missing.empty()) {
-    std::string wrong = "the first line must name the columns, and it lacks " + missing +
-                        "; such as: id,isbn13,title,authors,price,currency,stock";
+    std::string wrong = "the first line must name the columns, but is missing " + missing +
+                        "; example: id,isbn13,title,authors,price,currency,stock";
     for (size_t i = 0; i < table.ignored_.size(); ++i)
-      wrong += (i == 0 ? ". Not understood: " : ", ") + quoted(table.ignored_[i]);
+      wrong += (i == 0 ? ". Unrecognized columns: " : ", ") + quoted(table.ignored_[i]);
     return wrong;
   }
   return table;
@@ -186,7 +190,7 @@ std::string BookTable::missing() const {
   need(has(Column::kId) || has(Column::kIsbn13), "id (or isbn13)");
   const auto known =
       std::count_if(places_.begin(), places_.end(), [](size_t place) { return place != kNowhere; });
-  need(known != 1, "anything about the book, such as stock");
+  need(known != 1, "a column with book data, such as stock");
   need(has(Column::kCurrency) || !has(Column::kPriceMinor) || !currency_.empty(), "currency");
   return names;
 }
@@ -194,7 +198,7 @@ std::string BookTable::missing() const {
 std::variant<BookRow, BadRow> BookTable::read(std::span<const std::string> fields) const {
   if (fields.size() > width_ && blank(fields.subspan(width_))) fields = fields.first(width_);
   if (fields.size() != width_) {
-    return BadRow{"", "has " + std::to_string(fields.size()) + " fields, and the first line has " +
+    return BadRow{"", "has " + std::to_string(fields.size()) + " fields, but the first line has " +
                           std::to_string(width_)};
   }
   BookRow row;
@@ -211,7 +215,7 @@ std::variant<BookRow, BadRow> BookTable::read(std::span<const std::string> field
       return BadRow{std::string(all_names()[column].own), demand(std::move(wrong), field)};
   }
   if (!has(Column::kId)) {
-    if (!row.book.isbn13) return BadRow{"isbn13", "is empty, and there is no column id"};
+    if (!row.book.isbn13) return BadRow{"isbn13", "is required because the file has no id column"};
     row.book.id = *row.book.isbn13;
     row.by_isbn = true;
   }

@@ -13,7 +13,8 @@
 
 namespace bookstore::catalogue {
 
-// What a column can be. `price` has decimals, `price_minor` has none; one of them is enough.
+// The recognized CSV columns, in parsing order. kPrice is a decimal amount and kPriceMinor an
+// integer in minor units; a file needs at most one of them.
 enum class Column {
   kId,
   kIsbn13,
@@ -23,7 +24,7 @@ enum class Column {
   kLanguage,
   kSubjects,
   kDescription,
-  kCurrency,  // before the prices, which need it
+  kCurrency,  // Must precede the prices, which depend on it.
   kPriceMinor,
   kPrice,
   kStock,
@@ -31,39 +32,43 @@ enum class Column {
 };
 inline constexpr size_t kColumnKinds = 13;
 
+// A parsed CSV row. An empty title or a price of 0 means that the row does not provide the value.
 struct BookRow {
   Book book;
-  std::optional<int64_t> stock;  // copies counted on the shelf; empty: nobody counted
-  std::string cover_url;         // where a picture of the book is; empty: the table names none
-  bool by_isbn = false;          // the table has no ids: the book with this ISBN is meant
+  std::optional<int64_t> stock;  // Copies counted on the shelf; nullopt if the row has no count.
+  std::string cover_url;  // URL of the cover image; empty if the row has none.
+  bool by_isbn = false;  // The file has no id column; match the book by ISBN.
 };
 
-// Why a row is no book: the column and what is wrong, for the person who wrote it.
+// A validation error of one row, worded for the bookseller.
 struct BadRow {
-  std::string column;  // empty when the row as a whole is wrong
+  std::string column;  // Empty if the error concerns the whole row.
   std::string reason;
 };
 
-// A bookseller's table, whose columns are found by name: in any order and case, under other usual
-// names too, some of them missing. Pure; reading is const and safe from any thread.
+// Converts the records of a bookseller's CSV file to books, for import_csv(). Columns are
+// identified by header name or a common alias, in any order and case, and most are optional.
+// Immutable after construction. Thread-safe.
 class BookTable {
  public:
-  // `names` is the first record; `currency` (ISO 4217, or empty) is that of rows which name none.
-  // Else a sentence: what is missing, or which two columns are one.
+  // Creates a parser from the header record `names`. `currency` (ISO 4217, or empty) is the default
+  // for rows that do not specify one. Returns an error message if a required column is missing or
+  // two columns are duplicates.
   static std::variant<BookTable, std::string> read_header(std::span<const std::string> names,
                                                           std::string currency = "");
 
-  // Cleans every field before it looks at it. Lists are separated by ';'. The first wrong column
-  // is named.
+  // Normalizes and validates one record. Items of list fields are separated by ';'. Returns the
+  // error of the first invalid column, if any.
   std::variant<BookRow, BadRow> read(std::span<const std::string> fields) const;
 
-  // What a person would call the row: its title, or else its number. Empty where neither is there.
+  // Returns a label for the row in error reports: its title, else its ISBN, else its id. Returns an
+  // empty string if it has none of them.
   std::string name_of(std::span<const std::string> fields) const;
 
-  // Names that mean nothing here, as they were written.
+  // Returns the header names of the unrecognized or redundant columns.
   const std::vector<std::string>& ignored() const { return ignored_; }
 
-  // "title (or booktitle)", one line a column: for the command's help.
+  // Returns one line per column with its canonical name and aliases, for --help.
   static std::string describe_names();
 
  private:
@@ -72,13 +77,13 @@ class BookTable {
   std::string missing() const;
 
   static constexpr size_t kNowhere = static_cast<size_t>(-1);
-  std::array<size_t, kColumnKinds> places_;  // of each column in a row
+  std::array<size_t, kColumnKinds> places_;  // Field index of each column, or kAbsent.
   size_t width_ = 0;
   std::string currency_;
   std::vector<std::string> ignored_;
 };
 
-// Every field is empty, as spreadsheets write rows below the last one.
+// Returns true if all fields are blank, as in the trailing rows that spreadsheets export.
 bool blank(std::span<const std::string> fields);
 
 }  // namespace bookstore::catalogue

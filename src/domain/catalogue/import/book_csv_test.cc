@@ -45,7 +45,7 @@ std::string wrong_header(const Fields& names) {
   return wrong == nullptr ? "" : *wrong;
 }
 
-TEST(BookTable, ACoverIsNamedByItsAddressOrNotAtAll) {
+TEST(BookCsvParser, CoverUrlMustBeHttpOrEmpty) {
   const Fields names = {"id", "image_url"};
   const Row row = read(names, {"bk_0001", " https://books.example/ring.jpg "});
   ASSERT_EQ(why(row), "");
@@ -53,11 +53,11 @@ TEST(BookTable, ACoverIsNamedByItsAddressOrNotAtAll) {
   EXPECT_EQ(std::get<BookRow>(read(names, {"bk_0001", "n/a"})).cover_url, "");
   for (const char* wrong : {"ring.jpg", "file:///etc/passwd", "javascript:alert(1)"}) {
     EXPECT_EQ(why(read(names, {"bk_0001", wrong})),
-              "cover_url: is an address that begins with https:// or http://, or empty");
+              "cover_url: must be a URL that starts with https:// or http://, or empty");
   }
 }
 
-TEST(BookTable, AGoodRowIsItsBook) {
+TEST(BookCsvParser, ParsesValidRow) {
   const Row row = read(kOurs, good_row());
   ASSERT_EQ(why(row), "");
   const Book& book = std::get<BookRow>(row).book;
@@ -69,7 +69,7 @@ TEST(BookTable, AGoodRowIsItsBook) {
   EXPECT_EQ(std::get<BookRow>(row).stock, 40);
 }
 
-TEST(BookTable, WhatABookMayLackMayBeEmpty) {
+TEST(BookCsvParser, OptionalFieldsMayBeEmpty) {
   auto fields = good_row();
   for (const size_t column : {1, 3, 4, 5, 6, 7, 10}) fields[column] = " ";
   const Row row = read(kOurs, fields);
@@ -79,10 +79,10 @@ TEST(BookTable, WhatABookMayLackMayBeEmpty) {
   EXPECT_TRUE(book.authors.empty() && book.subjects.empty() && book.description.empty());
   EXPECT_EQ(book.year, std::nullopt);
   EXPECT_EQ(book.language, "und");
-  EXPECT_EQ(std::get<BookRow>(row).stock, std::nullopt) << "nobody counted: not none";
+  EXPECT_EQ(std::get<BookRow>(row).stock, std::nullopt) << "an empty cell means no count, not zero";
 }
 
-TEST(BookTable, EachWrongColumnIsNamed) {
+TEST(BookCsvParser, ErrorNamesInvalidColumn) {
   const std::map<size_t, Fields> wrong = {
       {0, {"", "has space", std::string(65, 'a'), "a/b", "9.78E+12"}},
       {1, {"9780261103574", "978026110357", "1234567890123"}},
@@ -106,7 +106,7 @@ TEST(BookTable, EachWrongColumnIsNamed) {
   }
 }
 
-TEST(BookTable, NumbersComeThroughSpreadsheets) {
+TEST(BookCsvParser, AcceptsSpreadsheetNumberFormats) {
   auto fields = good_row();
   fields[4] = "1954.0";
   fields[8] = "'1299";
@@ -124,7 +124,7 @@ TEST(BookTable, NumbersComeThroughSpreadsheets) {
             "and export again");
 }
 
-TEST(BookTable, TextsAreCleanedAndParagraphsStay) {
+TEST(BookCsvParser, NormalizesWhitespaceAndKeepsParagraphs) {
   auto fields = good_row();
   fields[2] = "  The\u00A0 Ring\n";
   fields[3] = "J. R. R.  Tolkien ;; Alan Lee;";
@@ -137,7 +137,7 @@ TEST(BookTable, TextsAreCleanedAndParagraphsStay) {
   EXPECT_EQ(book.description, "One\nline.\n\nThe second.");
 }
 
-TEST(BookTable, AuthorsAreNamedAsPeopleSayThem) {
+TEST(BookCsvParser, SplitsAuthorsAndPutsGivenNameFirst) {
   auto fields = good_row();
   fields[3] =
       "Mann, Thomas; García Márquez, Gabriel; Le Guin, Ursula K.; Sammy Davis, Jr.; "
@@ -152,7 +152,7 @@ TEST(BookTable, AuthorsAreNamedAsPeopleSayThem) {
               "Erika Mann", "Klaus Mann", "Science and Technology", "Bertelsmann, Hrsg."}));
 }
 
-TEST(BookTable, ColumnsAreFoundByAnyOfTheirNames) {
+TEST(BookCsvParser, RecognizesColumnAliases) {
   const Fields names = {"Qty", "Shelf", " Author", "PRICE", "Currency Code", "SKU", "Book-Title"};
   const auto table = BookTable::read_header(names);
   ASSERT_EQ(wrong_header(names), "");
@@ -163,7 +163,7 @@ TEST(BookTable, ColumnsAreFoundByAnyOfTheirNames) {
   EXPECT_EQ(std::get<BookRow>(row).stock, 3);
 }
 
-TEST(BookTable, AColumnsOwnNameIsMeantBeforeOthersAndTwoOthersAreAskedAbout) {
+TEST(BookCsvParser, PrefersCanonicalNameAndRejectsTwoAliases) {
   const auto table = BookTable::read_header(
       Fields{"id", "title", "price", "currency", "qty", "stock", "isbn", "isbn13", "ean"});
   ASSERT_TRUE(std::holds_alternative<BookTable>(table));
@@ -173,17 +173,17 @@ TEST(BookTable, AColumnsOwnNameIsMeantBeforeOthersAndTwoOthersAreAskedAbout) {
   EXPECT_NE(wrong_header({"id", "title", "Title", "price"}), "");
 }
 
-TEST(BookTable, MissingColumnsAreNamed) {
+TEST(BookCsvParser, ErrorNamesMissingColumns) {
   EXPECT_EQ(wrong_header({"id", "title", "price_minor", "currency"}), "");
   EXPECT_EQ(wrong_header({"isbn", "title", "price"}), "");
-  EXPECT_EQ(wrong_header({"EAN", "Bestand"}), "") << "a count of the shelf";
+  EXPECT_EQ(wrong_header({"EAN", "Bestand"}), "") << "a stock-only file is valid";
   const std::string wrong = wrong_header({"name", "price_minor"});
-  EXPECT_NE(wrong.find("it lacks id (or isbn13)"), std::string::npos) << wrong;
-  EXPECT_NE(wrong_header({"id", "price_minor"}).find("it lacks currency;"), std::string::npos);
-  EXPECT_NE(wrong_header({"id", "shelf"}).find("anything about the book"), std::string::npos);
+  EXPECT_NE(wrong.find("is missing id (or isbn13)"), std::string::npos) << wrong;
+  EXPECT_NE(wrong_header({"id", "price_minor"}).find("is missing currency;"), std::string::npos);
+  EXPECT_NE(wrong_header({"id", "shelf"}).find("a column with book data"), std::string::npos);
 }
 
-TEST(BookTable, ATillOfAnotherCountryIsUnderstood) {
+TEST(BookCsvParser, ParsesGermanPointOfSaleExport) {
   const Fields names = {"Artikelnummer", "EAN", "Titel", "Autor", "Preis", "Währung", "Bestand"};
   ASSERT_EQ(wrong_header(names), "");
   const Row row = read(names, {"b-7", "n/a", "Die Insel", "", "9,90", "EUR", "4"});
@@ -192,41 +192,41 @@ TEST(BookTable, ATillOfAnotherCountryIsUnderstood) {
   EXPECT_EQ(std::get<BookRow>(row).stock, 4);
 }
 
-// Many tills know one currency and never write it.
-TEST(BookTable, WhatNamesNoCurrencyIsInTheOneThatIsSaid) {
+// Many point-of-sale systems use a single currency and do not export it.
+TEST(BookCsvParser, AppliesDefaultCurrencyToRowsWithoutOne) {
   const auto read_in = [](const Fields& names, const Fields& fields, const std::string& currency) {
     return std::get<BookTable>(BookTable::read_header(names, currency)).read(fields);
   };
   const Fields names = {"id", "title", "price"};
   const Row plain = read_in(names, {"a", "Momo", "14,99"}, "SEK");
   EXPECT_EQ(std::get<BookRow>(plain).book.price, (base::Money{"SEK", 1'499}));
-  EXPECT_NE(why(read_in(names, {"a", "Momo", "€ 14,99"}, "SEK")), "") << "two say two things";
+  EXPECT_NE(why(read_in(names, {"a", "Momo", "€ 14,99"}, "SEK")), "") << "the symbol conflicts with the default";
   EXPECT_NE(why(read(names, {"a", "Momo", "14,99"})).find("--currency"), std::string::npos);
   const Row minor = read_in({"id", "title", "price_minor"}, {"a", "Momo", "1499"}, "SEK");
   EXPECT_EQ(std::get<BookRow>(minor).book.price, (base::Money{"SEK", 1'499}));
   const Row other = read_in({"id", "price", "currency"}, {"a", "14,99", "USD"}, "SEK");
-  EXPECT_EQ(std::get<BookRow>(other).book.price.currency, "USD") << "a column knows better";
+  EXPECT_EQ(std::get<BookRow>(other).book.price.currency, "USD") << "the column overrides the default";
 }
 
-TEST(BookTable, AHeadingMaySayWhatMoneyItsColumnIsIn) {
+TEST(BookCsvParser, ReadsCurrencyFromPriceHeader) {
   for (const char* name : {"Price (EUR)", "price EUR", "Preis in €", "Price [€]", "price_eur"}) {
     const Row row = read({"id", "title", name}, {"a", "Momo", "14,99"});
     ASSERT_EQ(why(row), "") << name;
     EXPECT_EQ(std::get<BookRow>(row).book.price, (base::Money{"EUR", 1'499})) << name;
   }
-  EXPECT_NE(wrong_header({"id", "price (EUR)", "price (USD)"}), "") << "in which is it sold?";
+  EXPECT_NE(wrong_header({"id", "price (EUR)", "price (USD)"}), "") << "two price columns are ambiguous";
   EXPECT_NE(why(read({"id", "title (EUR)", "price"}, {"a", "Momo", "14,99"})), "");
 }
 
-// The shop may know the book, and then an empty cell is no news.
-TEST(BookTable, AnEmptyPriceIsNoWrongPrice) {
+// The book may already exist, in which case an empty cell keeps the stored value.
+TEST(BookCsvParser, AcceptsEmptyPrice) {
   EXPECT_EQ(why(read({"id", "title", "price", "currency"}, {"a", "Momo", " ", ""})), "");
   EXPECT_EQ(why(read({"id", "title", "price_minor", "currency"}, {"a", "Momo", "", ""})), "");
   const std::string unnamed = why(read({"id", "price", "currency"}, {"a", "14,99", ""}));
-  EXPECT_NE(unnamed.find("nothing else in its row does"), std::string::npos) << unnamed;
+  EXPECT_NE(unnamed.find("has no currency"), std::string::npos) << unnamed;
 }
 
-TEST(BookTable, AYearIsFoundInADate) {
+TEST(BookCsvParser, ExtractsYearFromDate) {
   const Fields names = {"id", "title", "price", "year"};
   for (const char* year : {"2001", "c2001", "01.03.2001", "2001-03-01", "ca. 2001"}) {
     const Row row = read(names, {"b", "A", "9 EUR", year});
@@ -236,26 +236,27 @@ TEST(BookTable, AYearIsFoundInADate) {
   EXPECT_NE(why(read(names, {"b", "A", "9 EUR", "1999/2001"})), "");
 }
 
-TEST(BookTable, WithoutAnIdTheIsbnIsIt) {
+TEST(BookCsvParser, UsesIsbnAsIdWithoutIdColumn) {
   const Fields names = {"isbn", "title", "price"};
   EXPECT_EQ(std::get<BookRow>(read(names, {"0-261-10357-1", "A", "9 EUR"})).book.id,
             "9780261103573");
-  EXPECT_EQ(why(read(names, {"", "A", "9 EUR"})), "isbn13: is empty, and there is no column id");
+  EXPECT_EQ(why(read(names, {"", "A", "9 EUR"})),
+            "isbn13: is required because the file has no id column");
 }
 
-TEST(BookTable, AnotherNumberOfFieldsIsAWrongRow) {
+TEST(BookCsvParser, RejectsRowWithWrongFieldCount) {
   auto fields = good_row();
   fields.push_back(" ");
-  EXPECT_EQ(why(read(kOurs, fields)), "") << "spreadsheets write empty fields behind the last";
+  EXPECT_EQ(why(read(kOurs, fields)), "") << "trailing blank fields are allowed";
   fields.back() = "x";
-  EXPECT_EQ(why(read(kOurs, fields)), ": has 12 fields, and the first line has 11");
+  EXPECT_EQ(why(read(kOurs, fields)), ": has 12 fields, but the first line has 11");
   fields.resize(10);
   EXPECT_NE(why(read(kOurs, fields)), "");
 }
 
-// ISO 2108: any single wrong digit, and any swap of different neighbours that differ by other than
-// five, is found.
-TEST(Isbn13, TheCheckDigitFindsEveryWrongDigitAndMostSwaps) {
+// The ISO 2108 check digit detects every single-digit error, and every transposition of adjacent
+// digits unless they differ by five.
+TEST(Isbn13, CheckDigitDetectsAllSubstitutionsAndMostTranspositions) {
   base::SeededRandom random(7);
   for (int round = 0; round < 200; ++round) {
     std::string isbn = random.below(2) == 0 ? "978" : "979";

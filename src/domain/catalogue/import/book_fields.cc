@@ -15,7 +15,7 @@
 namespace bookstore::catalogue {
 namespace {
 
-// Limits that no real book meets and every buffer downstream can rely on.
+// Size limits. No real book reaches them, and downstream code relies on them.
 constexpr size_t kTitleBytesMax = 500;
 constexpr size_t kListItemsMax = 50;
 constexpr size_t kListItemBytesMax = 200;
@@ -23,7 +23,7 @@ constexpr size_t kDescriptionBytesMax = 8'000;
 constexpr int64_t kStockMax = 1'000'000'000;
 constexpr size_t kUrlBytesMax = 2'000;
 
-// A number that must stay text travels through spreadsheets as ="0123" or '0123.
+// Removes the wrappers that force a spreadsheet to treat a number as text: ="0123" and '0123.
 std::string undress(std::string_view text) {
   std::string code = base::clean_code(text);
   if (code.size() >= 3 && code.starts_with("=\"") && code.ends_with('"'))
@@ -32,7 +32,7 @@ std::string undress(std::string_view text) {
   return code;
 }
 
-// "7", and "7.0" or "7,00" of programs that keep every number with decimals.
+// Parses an integer in [min, max]. Accepts zero decimals ("7.0", "7,00"), which some programs add.
 std::optional<int64_t> whole_number(const std::string& field, int64_t min, int64_t max) {
   const std::string code = undress(field);
   std::string_view text = code;
@@ -48,7 +48,7 @@ std::optional<int64_t> whole_number(const std::string& field, int64_t min, int64
   return value;
 }
 
-// How tables say that there is nothing to say.
+// Returns true if `code` is empty or a common placeholder for a missing value, such as "n/a".
 bool says_nothing(const std::string& code) {
   std::string plain;
   for (const char c : code) plain += c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
@@ -57,7 +57,7 @@ bool says_nothing(const std::string& code) {
   return false;
 }
 
-// The only group of four digits: "c2001", "01.03.2001".
+// Extracts the year from text with exactly one group of four digits, e.g. "c2001" or "01.03.2001".
 std::optional<int64_t> year_within(const std::string& text) {
   const bool decimal =
       text.find_first_not_of("0123456789.,") == std::string::npos &&
@@ -76,7 +76,7 @@ std::optional<int64_t> year_within(const std::string& text) {
   return year && *year >= 1'000 && *year <= 2'200 ? year : std::nullopt;
 }
 
-// "9.78E+12": a spreadsheet kept the size of the number and threw its digits away.
+// Returns true for scientific notation ("9.78E+12"), in which a spreadsheet has dropped digits.
 bool is_rounded(std::string_view text) {
   const size_t e = text.find_first_of("eE");
   if (e == std::string_view::npos || e == 0 || e + 1 >= text.size()) return false;
@@ -84,7 +84,8 @@ bool is_rounded(std::string_view text) {
          text.substr(e + 1).find_first_not_of("+0123456789") == std::string_view::npos;
 }
 
-// Items between ';' without the empty ones. None when one is too long or there are too many.
+// Splits `text` at ';' and drops empty items. Returns nullopt if an item is too long or there are
+// too many.
 std::optional<std::vector<std::string>> read_list(std::string_view text) {
   std::vector<std::string> items;
   while (!text.empty()) {
@@ -98,7 +99,7 @@ std::optional<std::vector<std::string>> read_list(std::string_view text) {
   return items;
 }
 
-// Each line cleaned; one empty line at most between two, none at the ends.
+// Normalizes each line, collapses runs of empty lines into one and trims them at both ends.
 std::string clean_paragraphs(std::string_view text) {
   std::string cleaned;
   bool gap = false;
@@ -132,20 +133,22 @@ std::string set_isbn13(const std::string& text, BookRow& row) {
            "; format the column as text and export again";
   }
   row.book.isbn13 = read_isbn(code);
-  // A spreadsheet drops the zeros in front; the check digit tells whether that is what happened.
+  // Restores leading zeros that a spreadsheet may have dropped. The check digit verifies the
+  // result.
   const bool digits = code.find_first_not_of("0123456789Xx") == std::string::npos;
   if (!row.book.isbn13 && digits && code.size() < 10 && code.size() >= 7)
     row.book.isbn13 = read_isbn(std::string(10 - code.size(), '0') + code);
-  return row.book.isbn13 ? "" : "is no ISBN of 10 or 13 digits whose check digit is right";
+  return row.book.isbn13 ? "" : "is not a valid ISBN; check its 10 or 13 digits for typos";
 }
 
-// What a book cannot be sold without may be empty here: the shop may know it (book_merge.h).
+// Accepts an empty title because the book may already exist. missing_required_fields()
+// (book_merge.h) checks the required fields after the merge.
 std::string set_title(const std::string& text, BookRow& row) {
   row.book.title = base::clean_text(text);
   return row.book.title.size() <= kTitleBytesMax ? "" : "is at most 500 bytes";
 }
 
-// "Hrsg.", "ed.", but not "K." or "J.R.R.".
+// Returns true for abbreviations such as "Hrsg." or "ed.", but not for initials ("K.", "J.R.R.").
 bool is_abbreviation(std::string_view word) {
   const size_t before = word.find_last_of('.', word.size() - 2);
   const size_t letters = word.size() - 1 - (before == std::string_view::npos ? 0 : before + 1);
@@ -159,9 +162,10 @@ bool has_abbreviation(const std::string& name) {
   return false;
 }
 
-// "Mann, Thomas" → "Thomas Mann", as readers write it and other tables have it. Only where one side
-// is a single word or ends in an initial: "García Márquez, Gabriel", "Le Guin, Ursula K.". What may
-// be two people stays as it is, and so do "Davis, Jr." and "Verlag, Hrsg.".
+// Converts "Mann, Thomas" to "Thomas Mann". Applies only if one side is a single word or the name
+// ends in an initial ("García Márquez, Gabriel", "Le Guin, Ursula K."). Leaves unchanged any text
+// that could be two people, and names with a suffix or abbreviation ("Davis, Jr.", "Verlag,
+// Hrsg.").
 std::string in_speaking_order(const std::string& name) {
   const size_t comma = name.find(", ");
   if (comma == std::string::npos || comma == 0 || name.find(',', comma + 1) != std::string::npos)
@@ -176,8 +180,8 @@ std::string in_speaking_order(const std::string& name) {
   return first + " " + last;
 }
 
-// "Goscinny, René / Uderzo, Albert", "Neil Gaiman & Terry Pratchett": people, if each has two
-// names.
+// Splits "Goscinny, René / Uderzo, Albert" or "Neil Gaiman & Terry Pratchett" into authors,
+// provided that every part has at least two words.
 std::vector<std::string> people_of(const std::string& item) {
   for (const std::string_view between : {" / ", "/", " & ", " und ", " and ", " et "}) {
     if (item.find(between) == std::string::npos) continue;
@@ -208,14 +212,14 @@ std::string set_authors(const std::string& text, BookRow& row) {
 
 std::string set_subjects(const std::string& text, BookRow& row) {
   auto list = read_list(text);
-  if (!list) return "is at most 50 words, separated by ';'";
+  if (!list) return "is at most 50 subjects, separated by ';'";
   row.book.subjects = std::move(*list);
   return "";
 }
 
 std::string set_year(const std::string& text, BookRow& row) {
   const std::string code = undress(text);
-  if (says_nothing(code) || code == "0") return "";  // there was no year 0
+  if (says_nothing(code) || code == "0") return "";  // There is no year 0.
   if (code.size() == 2 && whole_number(code, 0, 99)) return "is a year with four digits";
   auto year = whole_number(code, -4000, 2200);
   if (!year) year = year_within(code);
@@ -238,9 +242,9 @@ std::string set_description(const std::string& text, BookRow& row) {
 }
 
 std::string set_currency(const std::string& text, BookRow& row) {
-  if (base::clean_code(text).empty()) return "";  // the price may name it
+  if (base::clean_code(text).empty()) return "";  // The price may include the currency.
   const auto code = read_currency(text);
-  if (!code) return "is a currency of ISO 4217 such as EUR";
+  if (!code) return "is a currency code (ISO 4217) such as EUR";
   row.book.price.currency = *code;
   return "";
 }
@@ -249,7 +253,7 @@ std::string set_price_minor(const std::string& text, BookRow& row) {
   if (says_nothing(base::clean_code(text))) return "";
   const auto price = whole_number(text, 1, kPriceMinorMax);
   row.book.price.minor = price.value_or(0);
-  return price ? "" : "is a whole number of minor units from 1 to 100000000: 1250 for 12.50";
+  return price ? "" : "is a whole number of minor units from 1 to 100000000 (1250 for 12.50)";
 }
 
 std::string set_price(const std::string& text, BookRow& row) {
@@ -269,13 +273,14 @@ std::string set_stock(const std::string& text, BookRow& row) {
   return row.stock ? "" : "is a whole number of copies from 0 to 1000000000, or empty";
 }
 
-// Whether there is a picture is found out later: a book is sold without one, too.
+// Checks only the URL syntax. The image is downloaded later, and a failure does not affect the
+// book.
 std::string set_cover(const std::string& text, BookRow& row) {
   const std::string url = base::clean_code(text);
   if (says_nothing(url)) return "";
   const bool web = url.starts_with("https://") || url.starts_with("http://");
   if (!web || url.size() > kUrlBytesMax || url.find(' ') != std::string::npos)
-    return "is an address that begins with https:// or http://, or empty";
+    return "must be a URL that starts with https:// or http://, or empty";
   row.cover_url = url;
   return "";
 }
@@ -289,11 +294,11 @@ std::string read_field(Column column, const std::string& text, BookRow& row) {
                                     set_currency, set_price_minor, set_price,    set_stock,
                                     set_cover};
   static_assert(std::size(kRules) == kColumnKinds);
-  // Blanks of every kind become spaces later; what else cannot be printed is no text.
+  // Allows tabs and line breaks, which are normalized later, but no other control characters.
   std::string visible = text;
   std::replace_if(
       visible.begin(), visible.end(), [](char c) { return c >= '\t' && c <= '\r'; }, ' ');
-  if (!printable(visible)) return "has characters that are no text";
+  if (!printable(visible)) return "contains control characters or invalid UTF-8";
   return kRules[static_cast<size_t>(column)](text, row);
 }
 

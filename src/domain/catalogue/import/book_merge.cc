@@ -47,7 +47,7 @@ std::string describe_changes(const Book& before, const Book& after) {
   tell("language", before.language, after.language);
   tell("subjects", list_of(before.subjects), list_of(after.subjects));
   if (before.description != after.description)
-    text += std::string(text.empty() ? "" : ", ") + "another description";
+    text += std::string(text.empty() ? "" : ", ") + "description changed";
   return text;
 }
 

@@ -4,18 +4,19 @@
 
 #include "catalogue/import/book_csv.h"
 
-// A row of a table, beside what the shop knows of its book already. Pure.
+// Merges an imported CSV row with the stored version of the same book. Pure functions, used by the
+// importer.
 namespace bookstore::catalogue {
 
-// What the row leaves empty, or its table has no column for, stays as it is known; the id is the
-// known book's.
+// Fills the fields that `row` does not provide from `existing`, and gives the row the existing id.
 void complete(BookRow& row, const Book& known);
 
-// What a new book needs and the row does not have: "title, price"; empty when it has all of it.
+// Returns the fields that a new book requires but `row` lacks, e.g. "title, price", or an empty
+// string if there are none.
 std::string lacking(const BookRow& row);
 
-// For who checks an import: "price EUR 9.45 → EUR 945.00, authors Lewis Carroll → none"; empty when
-// nothing differs.
+// Describes the differences for a dry-run report, e.g. "price EUR 9.45 → EUR 945.00, authors Lewis
+// Carroll → none". Returns an empty string if there are none.
 std::string describe_changes(const Book& before, const Book& after);
 
 }  // namespace bookstore::catalogue

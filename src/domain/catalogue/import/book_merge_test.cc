@@ -10,14 +10,14 @@ Book atlas() {
           "en",  {"maps"},        "Old maps.", {"EUR", 945}};
 }
 
-TEST(KnownBook, AnEmptyCellIsNoNews) {
+TEST(BookMerge, EmptyFieldsKeepExistingValues) {
   BookRow row{.book = {.id = "9780306406157", .language = "und"}, .stock = 3};
   complete(row, atlas());
   EXPECT_EQ(row.book, atlas());
   EXPECT_EQ(describe_changes(atlas(), row.book), "");
 }
 
-TEST(KnownBook, WhatTheRowSaysCounts) {
+TEST(BookMerge, RowValuesOverrideExistingValues) {
   BookRow row{
       .book = {
           .id = "b-1", .authors = {"Ivo Brandt"}, .language = "und", .price = {"EUR", 94'500}}};
@@ -27,7 +27,7 @@ TEST(KnownBook, WhatTheRowSaysCounts) {
             "price EUR 9.45 → EUR 945.00, authors Mara Lind → Ivo Brandt");
 }
 
-TEST(KnownBook, ANewOneNeedsATitleAndAPrice) {
+TEST(BookMerge, NewBookRequiresTitleAndPrice) {
   EXPECT_EQ(lacking({}), "title, price");
   EXPECT_EQ(lacking({.book = atlas()}), "");
   EXPECT_EQ(lacking({.book = {.title = "A"}}), "price");

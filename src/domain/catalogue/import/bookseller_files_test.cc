@@ -1,4 +1,4 @@
-// What booksellers' programs write, from bytes to books, without a database.
+// Tests the import pipeline from raw file bytes to parsed books, without a database.
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
@@ -38,7 +38,8 @@ std::vector<BookRow> read(const std::string& bytes) {
 
 enum class Encoding { kUtf8, kUtf8Marked, kLittle, kLittleMarked, kBig, kBigMarked, kWindows1252 };
 
-// Of the letters below alone: each is one unit of UTF-16 and one byte of Windows-1252.
+// Supports only the characters used below, which each fit in one UTF-16 code unit and one
+// Windows-1252 byte.
 std::string encode(const std::string& utf8, Encoding encoding) {
   if (encoding == Encoding::kUtf8) return utf8;
   if (encoding == Encoding::kUtf8Marked) return "\xEF\xBB\xBF" + utf8;
@@ -69,14 +70,14 @@ std::string words() {
   return text;
 }
 
-RC_GTEST_PROP(BooksellerFiles, EveryDelimiterEncodingAndLineEndGivesTheSameBooks, ()) {
+RC_GTEST_PROP(BooksellerFiles, AllDelimitersEncodingsAndLineEndingsYieldSameBooks, ()) {
   std::vector<Fields> table = {
       {"id", "title", "authors", "description", "price", "currency", "qty"}};
   const int books = *rc::gen::inRange(1, 6);
   for (int i = 0; i < books; ++i)
     table.push_back({"b" + std::to_string(i), words(), "Émile Zola;José Rizal",
                      words() + "\n\n" + words(), "12,50", "EUR", std::to_string(i)});
-  // The columns in any order.
+  // Shuffles the columns.
   std::vector<size_t> order = {0, 1, 2, 3, 4, 5, 6};
   const auto shuffles = *rc::gen::container<std::vector<size_t>>(7, rc::gen::inRange<size_t>(0, 7));
   for (size_t i = 0; i < order.size(); ++i) std::swap(order[i], order[shuffles[i]]);

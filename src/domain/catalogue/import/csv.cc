@@ -18,7 +18,7 @@ char find_delimiter(std::string_view text) {
     if (quoted) continue;
     if (c == '\n' || c == '\r') {
       if (begun) break;
-      continue;  // empty lines before the first
+      continue;  // Skips leading empty lines.
     }
     begun = true;
     if (const size_t at = kDelimiters.find(c); at != std::string_view::npos) ++counts[at];
@@ -50,7 +50,7 @@ void CsvReader::read_record(CsvRecord& record) {
       end_line();
       return;
     }
-    ++position_;  // the delimiter
+    ++position_;  // Skips the delimiter.
   }
 }
 
@@ -107,8 +107,8 @@ void CsvReader::end_line() {
   ++line_;
 }
 
-// Goes on after the line in which the malformed record began: a quote that was never closed must
-// not swallow the good rows behind it.
+// Resumes after the first line of the malformed record, so that an unclosed quote does not consume
+// the valid rows that follow it.
 void CsvReader::recover(size_t record_start, size_t record_line) {
   position_ = std::min(text_.find_first_of("\r\n", record_start), text_.size());
   line_ = record_line;

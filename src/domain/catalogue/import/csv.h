@@ -7,29 +7,30 @@
 
 namespace bookstore::catalogue {
 
-// One record of a CSV file. A record may span lines; `line` is where it began (1 is the first).
+// One record of a CSV file. A record may span several lines; `line` is its first line (1-based).
 struct CsvRecord {
   size_t line = 0;
   std::vector<std::string> fields;
-  std::string error;  // not empty: the record is malformed, and fields mean nothing
+  std::string error;  // If not empty, the record is malformed and `fields` must be ignored.
 };
 
-// What stands between the columns: the comma, semicolon or tab that the first line has most of,
-// outside quotes.
+// Returns the delimiter (comma, semicolon or tab) that occurs most often outside quotes in the
+// first non-empty line. Defaults to a comma.
 char find_delimiter(std::string_view text);
 
-// RFC 4180 and what programs make of it, one record at a time: fields quoted where needed, "" is a
-// quote inside quotes, blanks around the quotes do no harm, a quote inside a field that does not
-// begin with one is a character (="0123"), records end with LF, CR LF or CR. A malformed record is
-// reported and reading goes on at the next line, so one stray quote costs one row. Empty lines are
-// skipped; a byte order mark at the start too. Does not own the text.
+// Lenient RFC 4180 parser for the catalogue import. Beyond the RFC, it ignores spaces around quoted
+// fields, treats a quote inside an unquoted field as a literal character (="0123"), accepts LF,
+// CRLF and CR line endings, and skips empty lines and a leading byte order mark. After a malformed
+// record it resumes at the next line, so a stray quote loses only one row.
+//
+// `text` must outlive the reader. Not thread-safe.
 class CsvReader {
  public:
   explicit CsvReader(std::string_view text, char delimiter = ',');
 
-  // False at the end of the text.
+  // Reads the next record. Returns false at the end of the text.
   bool next(CsvRecord& record);
-  // Bytes read, for a progress bar.
+  // Returns the number of bytes consumed, for progress reporting.
   size_t position() const { return position_; }
 
  private:

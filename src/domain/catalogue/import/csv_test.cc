@@ -28,7 +28,7 @@ std::string quoted(const std::string& field) {
 
 using Fields = std::vector<std::string>;
 
-RC_GTEST_PROP(Csv, WhatIsQuotedIsReadBackWhole, (const std::vector<Fields>& table)) {
+RC_GTEST_PROP(Csv, QuotedFieldsRoundTrip, (const std::vector<Fields>& table)) {
   std::string text;
   std::vector<Fields> written;
   for (const Fields& fields : table) {
@@ -48,7 +48,7 @@ RC_GTEST_PROP(Csv, WhatIsQuotedIsReadBackWhole, (const std::vector<Fields>& tabl
   RC_ASSERT(!reader.next(record));
 }
 
-RC_GTEST_PROP(Csv, AnyBytesEndAndLinesOnlyGrow, (const std::string& text)) {
+RC_GTEST_PROP(Csv, ArbitraryInputTerminatesWithIncreasingLineNumbers, (const std::string& text)) {
   CsvReader reader(text);
   size_t last_line = 0;
   size_t last_position = 0;
@@ -60,7 +60,7 @@ RC_GTEST_PROP(Csv, AnyBytesEndAndLinesOnlyGrow, (const std::string& text)) {
   }
 }
 
-TEST(Csv, PlainFieldsEmptyFieldsAndEveryLineEnd) {
+TEST(Csv, ParsesUnquotedAndEmptyFieldsWithAnyLineEnding) {
   const auto records = read_all("id,title,\r\n1,Dune,\n\r2,,x");
   ASSERT_EQ(records.size(), 3u);
   EXPECT_EQ(records[0].fields, (Fields{"id", "title", ""}));
@@ -69,14 +69,14 @@ TEST(Csv, PlainFieldsEmptyFieldsAndEveryLineEnd) {
   EXPECT_EQ(records[2].line, 4u);
 }
 
-TEST(Csv, AQuotedFieldMaySpanLinesAndTheNextRecordKnowsItsLine) {
+TEST(Csv, MultiLineQuotedFieldAdvancesLineNumber) {
   const auto records = read_all("1,\"two\nlines, and a \"\"quote\"\"\"\n2,b\n");
   ASSERT_EQ(records.size(), 2u);
   EXPECT_EQ(records[0].fields[1], "two\nlines, and a \"quote\"");
   EXPECT_EQ(records[1].line, 3u);
 }
 
-TEST(Csv, AMalformedRecordCostsOneLine) {
+TEST(Csv, MalformedRecordSkipsOnlyOneLine) {
   const auto records = read_all("1,\"x\"y\n2,b\n3,\"x\" y\r4,\"open\n5,e\n");
   ASSERT_EQ(records.size(), 5u);
   EXPECT_EQ(records[0].error, "text after a closing quote");
@@ -88,13 +88,13 @@ TEST(Csv, AMalformedRecordCostsOneLine) {
   EXPECT_EQ(records[4].line, 5u);
 }
 
-TEST(Csv, AQuoteInsideAFieldIsACharacterAndBlanksAroundQuotesAreNone) {
+TEST(Csv, KeepsInnerQuotesAndIgnoresSpacesAroundQuotedFields) {
   const auto records = read_all("=\"0123\",12\" long, \"a, b\" ,c\n");
   ASSERT_EQ(records.size(), 1u);
   EXPECT_EQ(records[0].fields, (Fields{"=\"0123\"", "12\" long", "a, b", "c"}));
 }
 
-TEST(Csv, TheFirstLineTellsTheDelimiter) {
+TEST(Csv, DetectsDelimiterFromFirstLine) {
   EXPECT_EQ(find_delimiter("id,title\n1;2;3;4"), ',');
   EXPECT_EQ(find_delimiter("\r\n\nid;title;\"a,b,c,d\"\n"), ';');
   EXPECT_EQ(find_delimiter("id\ttitle, and more\tyear\r"), '\t');
@@ -102,7 +102,7 @@ TEST(Csv, TheFirstLineTellsTheDelimiter) {
   EXPECT_EQ(find_delimiter(""), ',');
 }
 
-TEST(Csv, AByteOrderMarkIsNoPartOfTheFirstName) {
+TEST(Csv, SkipsByteOrderMark) {
   const auto records = read_all("\xEF\xBB\xBFid\n");
   ASSERT_EQ(records.size(), 1u);
   EXPECT_EQ(records[0].fields, (Fields{"id"}));

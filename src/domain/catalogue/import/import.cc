@@ -11,14 +11,15 @@
 namespace bookstore::catalogue {
 namespace {
 
-// Large enough to be quick, small enough that a checkout that waits for a stock row waits little.
+// Balances import throughput against the time that a checkout waits for a locked stock row.
 constexpr size_t kBatchRows = 100;
 constexpr base::DurationMs kBatchMs = 30'000;
 constexpr base::DurationMs kSalesMs = 120'000;
 
 constexpr postgres::Statement kSoldBefore{
     "SELECT book_id, sold FROM inventory.sold_before(to_timestamp($1::bigint / 1000.0))"};
-// The same address again is asked again where it gave no picture.
+// Queues a download if the URL changed, or if it is unchanged and downloading was abandoned without
+// an image.
 constexpr postgres::Statement kNameCovers{
     "INSERT INTO catalogue.cover AS c (book_id, url) "
     "SELECT * FROM unnest($1::text[], $2::text[]) "
@@ -35,28 +36,30 @@ constexpr postgres::Statement kCountedSince{
     "(book_id, number) USING (book_id) "
     "WHERE number >= 0 AND number <> listed AND counted_at > to_timestamp($3::bigint / 1000.0)"};
 
-// What was sold since the last table stays sold: a number that has not changed is no new count.
+// Counts the books whose stock count repeats the previous import but differs from their free stock.
+// Such counts are ignored so that sold copies stay sold.
 constexpr postgres::Statement kAsBefore{
     "SELECT count(*) AS books FROM inventory.stock JOIN unnest($1::text[], $2::bigint[]) "
     "AS listed_now (book_id, number) USING (book_id) "
     "WHERE number >= 0 AND number = listed AND free <> number"};
 
-// Orders keep the titles and prices of what they bought, and stock its rows: a book may come back.
+// Deletes all books except $1. Orders have their own copy of titles and prices. Stock rows are kept
+// because a book may be imported again.
 constexpr postgres::Statement kRemoveOthers{
-    "WITH gone AS (DELETE FROM catalogue.book b WHERE NOT EXISTS "
+    "WITH deleted AS (DELETE FROM catalogue.book b WHERE NOT EXISTS "
     " (SELECT FROM unnest($1::text[]) AS kept (id) WHERE kept.id = b.book_id) RETURNING book_id), "
-    "pictures AS (DELETE FROM catalogue.cover WHERE book_id IN (SELECT book_id FROM gone)) "
-    "SELECT count(*) AS removed, pg_notify('catalogue_changed', '') FROM gone"};
+    "covers AS (DELETE FROM catalogue.cover WHERE book_id IN (SELECT book_id FROM deleted)) "
+    "SELECT count(*) AS removed, pg_notify('catalogue_changed', '') FROM deleted"};
 
 constexpr postgres::Statement kRemoveOne{
-    "WITH gone AS (DELETE FROM catalogue.book WHERE book_id = $1 RETURNING book_id), "
-    "picture AS (DELETE FROM catalogue.cover WHERE book_id IN (SELECT book_id FROM gone)) "
-    "SELECT count(*) AS removed, pg_notify('catalogue_changed', '') FROM gone"};
+    "WITH deleted AS (DELETE FROM catalogue.book WHERE book_id = $1 RETURNING book_id), "
+    "covers AS (DELETE FROM catalogue.cover WHERE book_id IN (SELECT book_id FROM deleted)) "
+    "SELECT count(*) AS removed, pg_notify('catalogue_changed', '') FROM deleted"};
 
-// How the work of a check ends: the database takes all of it back.
-constexpr char kOnlyAsked[] = "only asked";
+// Message of the sentinel error that rolls back a dry run.
+constexpr char kOnlyAsked[] = "dry run rollback";
 
-// One transaction, which a check takes back.
+// Runs `work` in a transaction, which is rolled back in a dry run.
 absl::Status in_check(const ImportRule& rule, postgres::Pool& pool, base::Deadline deadline,
                       const std::function<absl::Status(postgres::Transaction&)>& work) {
   const absl::Status status = postgres::in_transaction(
@@ -67,6 +70,7 @@ absl::Status in_check(const ImportRule& rule, postgres::Pool& pool, base::Deadli
   return rule.check && status.message() == kOnlyAsked ? absl::OkStatus() : status;
 }
 
+// Validates records, writes them in batches and accumulates the report of one import_csv() call.
 class Importer {
  public:
   Importer(const catalogue::BookTable& table, const ImportRule& rule, postgres::Pool& pool,
@@ -99,7 +103,7 @@ class Importer {
     auto& row = std::get<catalogue::BookRow>(read);
     const auto [first, is_new] = lines_.try_emplace(row.book.id, record.line);
     if (!is_new) {
-      reject(record.line, "id: the same as in line " + std::to_string(first->second),
+      reject(record.line, "id: already used in line " + std::to_string(first->second),
              table_.name_of(record.fields));
       return absl::OkStatus();
     }
@@ -163,12 +167,12 @@ class Importer {
   SoldBefore sold_before_;
   std::vector<catalogue::BookRow> batch_;
   ImportReport report_;
-  std::unordered_map<std::string, size_t> lines_;  // id → its first line
-  size_t refused_late_ = 0;                        // bad ones that are in lines_, too
-  std::vector<std::string> kept_;                  // ids, where the others shall go
+  std::unordered_map<std::string, size_t> lines_;  // Line on which each id first appeared.
+  size_t refused_late_ = 0;  // Rows counted in both `lines_` and `report_.bad`.
+  std::vector<std::string> kept_;  // Imported ids, for remove_missing.
 };
 
-// How many rows there will be, judged by the size of those read so far: exact at the end.
+// Extrapolates the total number of rows from the bytes read so far. Exact at the end of the file.
 uint64_t estimate_rows(uint64_t rows, size_t position, size_t size) {
   if (position >= size || position == 0) return rows;
   return std::max<uint64_t>(rows + 1, rows * size / position);
@@ -177,7 +181,7 @@ uint64_t estimate_rows(uint64_t rows, size_t position, size_t size) {
 absl::StatusOr<catalogue::BookTable> read_header(CsvReader& reader, const std::string& currency) {
   CsvRecord header;
   if (!reader.next(header)) return absl::InvalidArgumentError("the file is empty");
-  // Spreadsheets tell each other the delimiter in a line of its own: "sep=;".
+  // Skips the "sep=;" line with which spreadsheets declare the delimiter.
   if (header.error.empty() && header.fields[0] == "sep=" && !reader.next(header))
     return absl::InvalidArgumentError("the file is empty");
   if (!header.error.empty())
@@ -188,8 +192,8 @@ absl::StatusOr<catalogue::BookTable> read_header(CsvReader& reader, const std::s
   return std::get<catalogue::BookTable>(std::move(table));
 }
 
-// Takes out the numbers of those books that were counted again after this table; how many there
-// were.
+// Replaces `counts[i]` with kNoCount for each book that has a more recent count than this file.
+// Returns the number of such books.
 absl::StatusOr<size_t> keep_newer_counts(postgres::Transaction& transaction, const ImportRule& rule,
                                          const std::vector<std::string>& ids,
                                          std::vector<int64_t>& numbers) {
@@ -235,8 +239,8 @@ absl::StatusOr<std::vector<Recount>> import_stock(postgres::Transaction& transac
   return recounts;
 }
 
-// How many there are to fetch. Somebody else does (src/domain/covers); until then, and without one,
-// a book has a drawn cover.
+// Queues cover URLs for the background fetcher (src/domain/covers) and returns how many were
+// queued. A book shows a placeholder cover until its image has been downloaded.
 absl::StatusOr<size_t> name_covers(postgres::Transaction& transaction,
                                    std::span<const catalogue::BookRow> rows) {
   std::vector<std::string> ids, urls;
@@ -250,7 +254,8 @@ absl::StatusOr<size_t> name_covers(postgres::Transaction& transaction,
   return named.rows();
 }
 
-// The rows with what the shop knows of their books; without those that are new and lack something.
+// Merges `rows` with the existing books and returns the accepted rows. Adds a row to
+// `result.rejected` if its ISBN is ambiguous, it lacks a required field, or it duplicates another.
 std::vector<catalogue::BookRow> complete_rows(std::span<const catalogue::BookRow> rows,
                                               const std::vector<catalogue::Book>& known,
                                               bool tell_changes, ImportedBooks& done) {
@@ -269,8 +274,8 @@ std::vector<catalogue::BookRow> complete_rows(std::span<const catalogue::BookRow
     if (book == nullptr && row.by_isbn) {
       const auto& same = by_isbn[row.book.id];
       if (same.size() > 1) {
-        done.refused.push_back({given.book.id, "is the ISBN of " + same[0]->id + " and of " +
-                                                   same[1]->id + ": say in a column id which"});
+        done.refused.push_back({given.book.id, "has an ISBN shared by " + same[0]->id + " and " +
+                                                   same[1]->id + "; add an id column to choose one"});
         continue;
       }
       if (!same.empty()) book = same.front();
@@ -281,7 +286,7 @@ std::vector<catalogue::BookRow> complete_rows(std::span<const catalogue::BookRow
       continue;
     }
     if (!taken.insert(row.book.id).second) {
-      done.refused.push_back({given.book.id, "is the same book as another line, " + row.book.id});
+      done.refused.push_back({given.book.id, "refers to the same book as another line (id " + row.book.id + ")"});
       continue;
     }
     if (tell_changes && book != nullptr) {

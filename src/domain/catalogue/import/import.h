@@ -18,83 +18,93 @@
 
 namespace bookstore::catalogue {
 
+// Imports books and stock counts from a CSV file into PostgreSQL. Used by `bookstore import`, the
+// admin API and platform startup. All functions are thread-safe and block on the database.
+
+// A rejected line of the CSV file.
 struct BadLine {
   size_t line = 0;
-  std::string reason;  // "price_minor: …"
-  std::string book;    // its title or number, where the line has one
+  std::string reason;  // For example "price_minor: …".
+  std::string book;  // Title, ISBN or id of the book, if the line has one.
 };
 
-// A book whose copies were counted again, and how many can be sold: below zero when orders hold
-// more than there are.
+// The free stock of a book before and after a new count. It is negative if orders have reserved
+// more copies than were counted.
 struct Recount {
   std::string book_id;
   int64_t free_before = 0;
   int64_t free_after = 0;
 };
 
+// The result of import_csv().
 struct ImportReport {
   int64_t inserted = 0;
   int64_t changed = 0;
   int64_t unchanged = 0;
-  size_t covers = 0;                 // pictures that the shop fetches from now on
-  int64_t removed = 0;               // books that the table lacks; see ImportRule::only
-  std::vector<Recount> recounts;     // of books that were there before
-  size_t counted_since = 0;          // books whose number here is older than their last count
-  size_t as_before = 0;              // whose number is the last table's, and which sold since
-  std::vector<std::string> changes;  // of a check: what would be different
-  std::vector<BadLine> bad;          // in the order of the file
-  std::vector<std::string> ignored;  // names of columns that say nothing to us
+  size_t covers = 0;  // Cover images queued for download.
+  int64_t removed = 0;  // Books deleted by ImportOptions::remove_missing.
+  std::vector<Recount> recounts;  // Only books that already had stock.
+  size_t counted_since = 0;  // Counts ignored because the book has a more recent count.
+  size_t as_before = 0;  // Counts ignored as repeats, although free stock differs.
+  std::vector<std::string> changes;  // Changes that a dry run would make.
+  std::vector<BadLine> bad;  // In file order.
+  std::vector<std::string> ignored;  // Names of the ignored columns.
 };
 
-// What an import does with the numbers on the shelf. A number that the book's last import already
-// had is no new count: the same file after sales brings no copy back. Another one is, unless the
-// book was counted later than that: the newest count stands.
+// Options of an import. By default, a stock count is ignored if it equals the count of the book's
+// previous import, so that importing the same file again does not restore sold copies. It is also
+// ignored if the book has a more recent count.
 struct ImportRule {
-  // When the shelf was counted: what was sold since is taken off. Empty: now.
+  // Time of the stock count; copies sold since then are subtracted. Defaults to now.
   std::optional<base::WallMs> counted_at_ms;
-  bool recount = false;  // numbers that the last import had, or that are older, count too
-  bool check = false;    // tell all of it and change nothing
-  // The shop sells the books of this table and no others. Nothing is removed when a line was
-  // refused: it may be a book that shall stay.
+  bool recount = false;  // Also apply repeated and outdated counts.
+  bool check = false;  // Produce the full report, but roll back all changes.
+  // Delete all books that are not in the file. Nothing is deleted if any line was rejected, because
+  // that line may describe a book that should be kept.
   bool only = false;
-  std::string currency = {};  // of prices that name none; ISO 4217, or empty: they are refused
+  std::string currency = {};  // Default ISO 4217 code. If empty, a price must have its own.
 };
 
-// Copies that a book had sold by the time of the count; books that never sold are absent.
+// Maps a book id to the copies sold before the stock count. Books without sales are absent.
 using SoldBefore = std::unordered_map<std::string, int64_t>;
 
 struct RefusedBook {
-  std::string book_id;  // as the row has it
+  std::string book_id;  // The id in the row, before any matching by ISBN.
   std::string reason;
 };
 
+// The result of import_books(). See ImportReport for the fields of the same name.
 struct ImportedBooks {
   catalogue::UpsertReport books;
-  size_t covers = 0;             // pictures to fetch
-  std::vector<std::string> ids;  // as the shop has them; without those that were refused
+  size_t covers = 0;
+  std::vector<std::string> ids;  // Catalogue ids of the accepted rows.
   std::vector<Recount> recounts;
-  size_t counted_since = 0;  // see ImportReport
+  size_t counted_since = 0;
   size_t as_before = 0;
-  std::vector<std::string> changes;  // of a check: "b-1: price EUR 9.45 → EUR 945.00"
+  std::vector<std::string> changes;  // Dry run only: "b-1: price EUR 9.45 → EUR 945.00".
   std::vector<RefusedBook> refused;
 };
-// Books, each id once, and their stock in one transaction: no reader meets a book without stock.
-// What a row leaves empty stays as the shop knows it. `sold_before` belongs to rule.counted_at_ms.
+
+// Imports one batch of rows with unique ids. Writes books and stock in one transaction, so readers
+// never see a book without stock. Empty fields keep their stored values. `sold_before` must refer
+// to `options.counted_at_ms`.
 absl::StatusOr<ImportedBooks> import_books(std::span<const catalogue::BookRow> rows,
                                            const ImportRule& rule, postgres::Pool& pool,
                                            base::Deadline deadline,
                                            const SoldBefore& sold_before = {});
 
-// The shop sells the book no longer; false: it did not. Orders keep what they bought, and the stock
-// its row: an import brings the book back.
+// Deletes a book and its cover from the catalogue. Returns false if it does not exist. Orders and
+// the stock row are kept, so a later import restores the book.
 absl::StatusOr<bool> remove_book(const std::string& book_id, postgres::Pool& pool,
                                  base::Deadline deadline);
 
-// Loads the text of a bookseller's table: see catalogue/import/book_csv.h and
-// catalogue/import/csv.h for what it may look like. Rows go in by id, in batches: books and their
-// stock in one transaction each, so that nothing is half-loaded and no reader meets a book without
-// stock. Bad rows are reported and the rest goes on; a second row with an id of the same file is
-// bad. `progress` is told rows read of rows there, estimated until the end.
+// Imports a CSV file from UTF-8 `text`; book_csv.h and csv.h describe the accepted format. Rows are
+// upserted by id in batches, each in one transaction with its stock, so readers never see a book
+// without stock. Invalid rows and repeated ids are reported and skipped. `progress` receives the
+// number of rows read and the total, which is an estimate until the last call.
+//
+// Returns InvalidArgument if the file is empty or its header is invalid. After a database error,
+// earlier batches remain committed.
 absl::StatusOr<ImportReport> import_csv(std::string_view text, postgres::Pool& pool,
                                         const base::Clock& clock,
                                         const std::function<void(const base::Progress&)>& progress,

@@ -44,7 +44,7 @@ class ImportTest : public testing::Test {
   int64_t free() { return number("SELECT free AS n FROM inventory.stock WHERE book_id = 'a'"); }
   int64_t wrong() { return number("SELECT count(*) AS n FROM inventory.published_audit"); }
 
-  // An order as the executor sends it: it holds copies of a until it is sold or released.
+  // Reserves `quantity` copies of book "a", as the executor's prepare does. Returns the order id.
   std::string hold(int64_t quantity) {
     const std::string order = base::make_order_id(database_->clock(), random_).value;
     EXPECT_EQ(ask(inventory::Ask::kPrepare, order, quantity), inventory::Answer::kPrepared);
@@ -60,7 +60,7 @@ class ImportTest : public testing::Test {
     EXPECT_TRUE(answers.ok()) << answers.status();
     return answers.ok() ? answers->front().answer : inventory::Answer::kContradiction;
   }
-  // A time that lies after all that has happened and before all that will.
+  // Returns a timestamp strictly between all earlier and all later events.
   base::WallMs now() {
     const base::WallMs moment = database_->clock().wall_ms() + 1;
     while (database_->clock().wall_ms() <= moment) std::this_thread::yield();
@@ -72,11 +72,11 @@ class ImportTest : public testing::Test {
   std::string sql_;
 };
 
-TEST_F(ImportTest, BooksAndStockComeTogetherAndTheSecondTimeChangesNothing) {
+TEST_F(ImportTest, ImportsBooksWithStockAndIsIdempotent) {
   const std::string file = kHeader + row("a", 940, 7) + row("b", 1100, 0);
   const ImportReport first = load(file);
   EXPECT_EQ(first.inserted, 2);
-  EXPECT_TRUE(first.recounts.empty()) << "they are new";
+  EXPECT_TRUE(first.recounts.empty()) << "new books are not recounts";
   EXPECT_EQ(number("SELECT free AS n FROM inventory.published_stock WHERE book_id = 'a'"), 7);
   const int64_t revision = number("SELECT max(revision) AS n FROM catalogue.published_books");
 
@@ -87,7 +87,7 @@ TEST_F(ImportTest, BooksAndStockComeTogetherAndTheSecondTimeChangesNothing) {
   EXPECT_EQ(number("SELECT max(revision) AS n FROM catalogue.published_books"), revision);
 }
 
-TEST_F(ImportTest, TheStockIsWhatWasCountedOnTheShelf) {
+TEST_F(ImportTest, AppliesNewCountsAndIgnoresRepeatedOrOutdatedOnes) {
   load(kHeader + row("a", 940, 7));
   const base::WallMs before_the_sale = now();
   sell(hold(2));
@@ -95,22 +95,22 @@ TEST_F(ImportTest, TheStockIsWhatWasCountedOnTheShelf) {
   EXPECT_EQ(free(), 5);
 
   const ImportReport same = load(kHeader + row("a", 940, 7), {.counted_at_ms = after_the_sale});
-  EXPECT_EQ(free(), 5) << "the same file brings nothing back";
-  EXPECT_EQ(same.as_before, 1u) << "and that is told";
+  EXPECT_EQ(free(), 5) << "a repeated count must not restore sold copies";
+  EXPECT_EQ(same.as_before, 1u) << "the repeated count is reported";
   const ImportReport counted = load(kHeader + row("a", 940, 12), {.counted_at_ms = after_the_sale});
-  EXPECT_EQ(free(), 12) << "twelve stand there";
+  EXPECT_EQ(free(), 12) << "a new count replaces the stock";
   ASSERT_EQ(counted.recounts.size(), 1u);
   EXPECT_EQ(counted.recounts[0].free_before, 5);
   EXPECT_EQ(counted.recounts[0].free_after, 12);
   const ImportReport old = load(kHeader + row("a", 940, 9), {.counted_at_ms = before_the_sale});
-  EXPECT_EQ(free(), 12) << "somebody has counted since";
+  EXPECT_EQ(free(), 12) << "the more recent count wins";
   EXPECT_EQ(old.counted_since, 1u);
   load(kHeader + row("a", 940, 9), {.counted_at_ms = before_the_sale, .recount = true});
   EXPECT_EQ(free(), 7) << "two of the nine were sold since";
   EXPECT_EQ(wrong(), 0);
 }
 
-TEST_F(ImportTest, ATableWithoutIdsMeansTheBooksThatHaveItsIsbns) {
+TEST_F(ImportTest, MatchesBooksByIsbnWithoutIdColumn) {
   load("id,isbn,title,author,price,currency,stock\na,9780306406157,Atlas,Mara Lind,9.45,EUR,7\n");
   const ImportReport counted = load("ISBN;Qty\n0-306-40615-2;3\n9783161484100;2\n");
   EXPECT_EQ(counted.inserted, 0);
@@ -122,42 +122,42 @@ TEST_F(ImportTest, ATableWithoutIdsMeansTheBooksThatHaveItsIsbns) {
   EXPECT_EQ(wrong(), 0);
 }
 
-TEST_F(ImportTest, ACountOfAnIsbnThatTwoBooksHaveIsNobodys) {
+TEST_F(ImportTest, RejectsRowWithAmbiguousIsbn) {
   load(
       "id,isbn,title,price,currency,stock\na,9780306406157,Atlas,9.45,EUR,7\n"
       "b,9780306406157,Atlas in leather,94.50,EUR,1\n");
   const ImportReport counted = load("ISBN;Qty\n9780306406157;3\n");
   ASSERT_EQ(counted.bad.size(), 1u);
-  EXPECT_EQ(counted.bad[0].reason, "is the ISBN of a and of b: say in a column id which");
+  EXPECT_EQ(counted.bad[0].reason, "has an ISBN shared by a and b; add an id column to choose one");
   EXPECT_EQ(free(), 7);
 }
 
-TEST_F(ImportTest, ANewBookWithoutAPriceIsToldWhatItLacks) {
+TEST_F(ImportTest, RejectsNewBookWithoutPrice) {
   const ImportReport report = load("id,title,price,currency\na,Atlas,,EUR\n");
   ASSERT_EQ(report.bad.size(), 1u);
   EXPECT_EQ(report.bad[0].reason, "is a new book and lacks price");
 }
 
-TEST_F(ImportTest, OthersGoOnlyWhereEveryLineIsABook) {
+TEST_F(ImportTest, RemovesMissingBooksOnlyIfNoLineWasRejected) {
   load(kHeader + row("a", 940, 7) + row("b", 940, 7));
   const auto books = [this] { return number("SELECT count(*) AS n FROM catalogue.book"); };
   EXPECT_EQ(load(kHeader + row("c", 940, 7) + "b,\n", {.only = true}).removed, 0);
-  EXPECT_EQ(books(), 3) << "who knows what the second line was to be?";
+  EXPECT_EQ(books(), 3) << "a rejected line prevents removal";
   EXPECT_EQ(load(kHeader + row("c", 940, 7), {.check = true, .only = true}).removed, 2);
   EXPECT_EQ(books(), 3);
   EXPECT_EQ(load(kHeader + row("c", 940, 7), {.only = true}).removed, 2);
   EXPECT_EQ(books(), 1);
   load(kHeader + row("a", 940, 7));
-  EXPECT_EQ(free(), 7) << "it has come back";
+  EXPECT_EQ(free(), 7) << "a later import restores the book";
 }
 
-TEST_F(ImportTest, CoversAreCountedOnceWhileNobodyHasFetchedThem) {
+TEST_F(ImportTest, DoesNotQueuePendingCoverTwice) {
   const std::string table = "id,title,price,cover_url\na,Atlas,9 EUR,https://example.org/a.jpg\n";
   EXPECT_EQ(load(table).covers, 1u);
-  EXPECT_EQ(load(table).covers, 0u) << "its turn comes";
+  EXPECT_EQ(load(table).covers, 0u) << "the download is already queued";
 }
 
-TEST_F(ImportTest, ACheckTellsWhatWouldBeDifferentAndAnEmptyCellIsNoNews) {
+TEST_F(ImportTest, DryRunReportsChangesAndEmptyCellKeepsStoredValue) {
   load("id,title,author,price,currency\na,Atlas,Mara Lind,9.45,EUR\n");
   const std::string slip = "id,title,author,price,currency\na,Atlas,,945,EUR\n";
   const ImportReport asked = load(slip, {.check = true});
@@ -167,7 +167,7 @@ TEST_F(ImportTest, ACheckTellsWhatWouldBeDifferentAndAnEmptyCellIsNoNews) {
   EXPECT_EQ(number("SELECT cardinality(authors) AS n FROM catalogue.published_books"), 1);
 }
 
-TEST_F(ImportTest, ABookThatIsTakenOffSaleComesBackWithAnImport) {
+TEST_F(ImportTest, ImportRestoresRemovedBook) {
   load(kHeader + row("a", 940, 7) + row("b", 940, 1));
   const auto deadline = base::Deadline::after(database_->clock(), 5'000);
   EXPECT_TRUE(*remove_book("a", database_->pool(), deadline));
@@ -178,7 +178,7 @@ TEST_F(ImportTest, ABookThatIsTakenOffSaleComesBackWithAnImport) {
   EXPECT_EQ(wrong(), 0);
 }
 
-TEST_F(ImportTest, ARecountTakesTheSameNumberForANewCount) {
+TEST_F(ImportTest, RecountOptionAppliesRepeatedCount) {
   load(kHeader + row("a", 940, 7));
   sell(hold(3));
   EXPECT_EQ(
@@ -188,12 +188,12 @@ TEST_F(ImportTest, ARecountTakesTheSameNumberForANewCount) {
   EXPECT_EQ(wrong(), 0);
 }
 
-TEST_F(ImportTest, WhatOrdersHoldStandsOnTheShelfAndIsNotSoldTwice) {
+TEST_F(ImportTest, CountIncludesReservedCopies) {
   load(kHeader + row("a", 940, 7));
   const std::string sold = hold(3), released = hold(2);
   const base::WallMs counted_at = now();
   sell(sold);
-  // Four of the seven are found, when five were still held: one more than there is.
+  // The count finds four copies while five are reserved, so free stock becomes negative.
   load(kHeader + row("a", 940, 4), {.counted_at_ms = counted_at});
   EXPECT_EQ(free(), 4 - 3 - 2);
   EXPECT_EQ(wrong(), 0);
@@ -206,14 +206,14 @@ TEST_F(ImportTest, WhatOrdersHoldStandsOnTheShelfAndIsNotSoldTwice) {
   EXPECT_EQ(wrong(), 0);
 }
 
-TEST_F(ImportTest, CountsWhileOrdersRunLoseNoCopy) {
+TEST_F(ImportTest, CountsConcurrentWithOrdersKeepStockConsistent) {
   load(kHeader + row("a", 940, 1'000));
   std::thread buyers([&] {
     for (int i = 0; i < 60; ++i) sell(hold(1));
   });
   int64_t counts = 0;
   for (int i = 0; i < 40; ++i) {
-    // Whoever counts sees what is there at that moment, and the import comes a little later.
+    // The import runs slightly after the time of the count, so sales can occur in between.
     const base::WallMs counted_at = now();
     const int64_t on_the_shelf = 1'000 + i;
     counts += static_cast<int64_t>(
@@ -221,13 +221,13 @@ TEST_F(ImportTest, CountsWhileOrdersRunLoseNoCopy) {
             .recounts.size());
   }
   buyers.join();
-  EXPECT_EQ(counts, 39) << "the first number was there";
+  EXPECT_EQ(counts, 39) << "the first count repeats the initial import";
   EXPECT_EQ(wrong(), 0);
   EXPECT_LE(free(), 1'039);
   EXPECT_GE(free(), 1'039 - 60);
 }
 
-TEST_F(ImportTest, ACheckTellsAllOfItAndChangesNothing) {
+TEST_F(ImportTest, DryRunReportsEverythingAndChangesNothing) {
   load(kHeader + row("a", 940, 7));
   const ImportReport asked =
       load(kHeader + row("a", 950, 9) + row("b", 940, 1) + row("c", -1, 1), {.check = true});
@@ -240,14 +240,14 @@ TEST_F(ImportTest, ACheckTellsAllOfItAndChangesNothing) {
   EXPECT_EQ(number("SELECT sum(price_minor)::bigint AS n FROM catalogue.published_books"), 940);
 }
 
-TEST_F(ImportTest, ColumnsThatATableHasNotStayAsTheyAre) {
+TEST_F(ImportTest, AbsentColumnsKeepStoredValues) {
   load(kHeader + row("a", 940, 7));
   const ImportReport report =
       load("SKU;Title;Price;Aisle\na;Dune;9,90 EUR;4\nb;An Atlas;30 EUR;4\n");
   EXPECT_EQ(report.ignored, (std::vector<std::string>{"Aisle"}));
   EXPECT_EQ(report.inserted, 1);
   EXPECT_EQ(report.changed, 1);
-  EXPECT_EQ(free(), 7) << "nobody counted";
+  EXPECT_EQ(free(), 7) << "the file has no stock column";
   EXPECT_EQ(number("SELECT count(*) AS n FROM catalogue.published_books WHERE book_id = 'a' AND "
                    "price_minor = 990 AND year = 1965 AND authors = '{Frank Herbert}'"),
             1);
@@ -257,7 +257,7 @@ TEST_F(ImportTest, ColumnsThatATableHasNotStayAsTheyAre) {
   EXPECT_EQ(number("SELECT free AS n FROM inventory.published_stock WHERE book_id = 'b'"), 0);
 }
 
-TEST_F(ImportTest, TwoImportsAtOnceAreOneAfterTheOther) {
+TEST_F(ImportTest, ConcurrentImportsAreSerialized) {
   std::string up = kHeader, down = kHeader;
   for (int i = 0; i < 300; ++i) {
     up += row("b" + std::to_string(i), 900, 5);
@@ -270,7 +270,7 @@ TEST_F(ImportTest, TwoImportsAtOnceAreOneAfterTheOther) {
   EXPECT_EQ(wrong(), 0);
 }
 
-TEST_F(ImportTest, BadRowsAreNamedWithTheirLinesAndTheRestGoesIn) {
+TEST_F(ImportTest, ReportsBadRowsByLineAndImportsTheRest) {
   const ImportReport report = load(kHeader + row("a", 940, 1) + row("b", -5, 1) + "c,too,short\n" +
                                    row("a", 940, 2) + "d\"e,x\n" + row("f", 940, 1));
   EXPECT_EQ(report.inserted, 2);
@@ -279,11 +279,11 @@ TEST_F(ImportTest, BadRowsAreNamedWithTheirLinesAndTheRestGoesIn) {
   EXPECT_EQ(report.bad[0].reason.substr(0, 12), "price_minor:");
   EXPECT_EQ(report.bad[1].line, 4u);
   EXPECT_EQ(report.bad[2].line, 5u);
-  EXPECT_EQ(report.bad[2].reason, "id: the same as in line 2");
+  EXPECT_EQ(report.bad[2].reason, "id: already used in line 2");
   EXPECT_EQ(report.bad[3].line, 6u);
 }
 
-TEST_F(ImportTest, AHeaderThatLacksAColumnLoadsNothing) {
+TEST_F(ImportTest, MissingRequiredColumnImportsNothing) {
   const auto report = import_csv("title,price,currency\nDune,9.40,EUR\n", database_->pool(),
                                  database_->clock(), [](const base::Progress&) {});
   ASSERT_FALSE(report.ok());
@@ -291,7 +291,7 @@ TEST_F(ImportTest, AHeaderThatLacksAColumnLoadsNothing) {
   EXPECT_EQ(number("SELECT count(*) AS n FROM catalogue.published_books"), 0);
 }
 
-TEST_F(ImportTest, ProgressOnlyGrowsAndEndsWhole) {
+TEST_F(ImportTest, ProgressIncreasesAndEndsAtTotal) {
   std::string file = kHeader;
   for (int i = 0; i < 350; ++i) file += row("b" + std::to_string(i), 940, 1);
   std::vector<base::Progress> told;

@@ -6,10 +6,12 @@
 
 namespace bookstore::catalogue {
 
-// Text that a person can have written: valid UTF-8 (RFC 3629) without control characters.
+// Text validation for CSV fields and catalogue request parameters.
+
+// Returns true if `text` is valid UTF-8 (RFC 3629) without ASCII control characters.
 bool printable(std::string_view text);
 
-// The number of its characters; empty when it is not printable.
+// Returns the number of code points in `text`, or nullopt if it is not printable().
 std::optional<size_t> characters(std::string_view text);
 
 }  // namespace bookstore::catalogue

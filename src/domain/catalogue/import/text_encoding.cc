@@ -69,8 +69,8 @@ bool looks_like_utf8(std::string_view text) {
   return invalid_bytes <= sequences;
 }
 
-// Latin letters, digits and commas in UTF-16 have a zero beside them: every second byte, at least
-// of the header.
+// Detects UTF-16 without a byte order mark. A CSV header is mostly ASCII, so the high byte of most
+// of its code units is zero.
 bool looks_like_utf16(std::string_view bytes, ByteOrder order) {
   const std::string_view start = bytes.substr(0, 64);
   size_t zeros = 0;
@@ -90,7 +90,7 @@ DecodedText decode_text(std::string bytes) {
   for (const ByteOrder order : {ByteOrder::kLittle, ByteOrder::kBig})
     if (looks_like_utf16(view, order)) return from_utf16(view, order);
   if (view.starts_with("\xEF\xBB\xBF")) return {bytes.substr(3), "", ""};
-  // Letters with accents in Windows-1252 hardly ever look like UTF-8.
+  // Accented letters in Windows-1252 rarely form valid UTF-8 sequences.
   if (looks_like_utf8(view)) return {std::move(bytes), "", ""};
   DecodedText decoded = convert_to_utf8(view, "WINDOWS-1252", 1);
   if (decoded.error.empty()) {

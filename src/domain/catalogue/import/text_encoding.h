@@ -6,14 +6,15 @@
 namespace bookstore::catalogue {
 
 struct DecodedText {
-  std::string text;    // UTF-8 without a byte order mark
-  std::string remark;  // for the file's owner when the encoding was a guess; else empty
-  std::string error;   // not empty: this is no text ("is a spreadsheet; …")
+  std::string text;  // UTF-8 without a byte order mark.
+  std::string remark;  // Set if the encoding was guessed.
+  std::string error;  // Set if the file cannot be read as text ("is a spreadsheet; …").
 };
 
-// The text of a file that some program saved: UTF-8, UTF-16 of either byte order with or without
-// its mark, or else Windows-1252, which older programs of Western Europe and America write. A file
-// that is UTF-8 but for a few bytes stays UTF-8: whoever reads it refuses those places.
+// Detects the encoding of a file to import and converts it to UTF-8. Recognizes UTF-8 and UTF-16 of
+// either byte order, with or without a byte order mark. Falls back to Windows-1252, which older
+// Western European and American software writes. Mostly valid UTF-8 is returned unchanged, so that
+// the importer rejects only the rows with invalid bytes.
 DecodedText decode_text(std::string bytes);
 
 }  // namespace bookstore::catalogue

@@ -8,13 +8,13 @@ namespace {
 
 using namespace std::string_literals;
 
-TEST(TextEncoding, Utf8IsTakenAsItIsWithoutItsMark) {
+TEST(TextEncoding, Utf8IsUnchangedExceptForByteOrderMark) {
   EXPECT_EQ(decode_text("\xEF\xBB\xBFid,Žofie\n").text, "id,Žofie\n");
   EXPECT_EQ(decode_text("").text, "");
   EXPECT_TRUE(decode_text("id,日本\n").remark.empty());
 }
 
-TEST(TextEncoding, Utf16WithAndWithoutItsMark) {
+TEST(TextEncoding, DecodesUtf16WithAndWithoutByteOrderMark) {
   const std::string little = "i\0d\0,\0\x7D\x01\xFC\0\x3D\xD8\xD6\xDC\n\0"s;  // "id,Žü📖"
   std::string big;
   for (size_t at = 0; at < little.size(); at += 2) big += {little[at + 1], little[at]};
@@ -25,13 +25,13 @@ TEST(TextEncoding, Utf16WithAndWithoutItsMark) {
   }
 }
 
-TEST(TextEncoding, OlderWindowsProgramsAreUnderstoodAndNamed) {
+TEST(TextEncoding, DecodesWindows1252WithWarning) {
   const DecodedText decoded = decode_text("Caf\xE9 M\xFCller, 12 \x80, \x93quoted\x94 \x9Eluna");
   EXPECT_EQ(decoded.text, "Café Müller, 12 €, “quoted” žluna");
   EXPECT_NE(decoded.remark.find("Windows-1252"), std::string::npos);
 }
 
-TEST(TextEncoding, OneDamagedCharacterDoesNotTurnTheOthersIntoNonsense) {
+TEST(TextEncoding, MostlyValidUtf8IsUnchanged) {
   const std::string text = "Émile, Žofie, Müller, \xC3\x28 Gösta";
   EXPECT_EQ(decode_text(text).text, text);
 }
@@ -59,11 +59,11 @@ TEST(TextEncoding, LargeInputIsConvertedCompletely) {
   EXPECT_TRUE(decode_text(std::string(50'000, '\x80')).text == expected);
 }
 
-TEST(TextEncoding, ASpreadsheetIsNamedForWhatItIs) {
+TEST(TextEncoding, RejectsSpreadsheetFile) {
   EXPECT_NE(decode_text("PK\x03\x04 and so on").error.find("spreadsheet"), std::string::npos);
 }
 
-RC_GTEST_PROP(TextEncoding, AnyBytesBecomeSomeText, (const std::string& bytes)) {
+RC_GTEST_PROP(TextEncoding, ArbitraryBytesDoNotCrash, (const std::string& bytes)) {
   decode_text(bytes);
 }
 

@@ -14,9 +14,9 @@
 namespace bookstore::catalogue {
 namespace {
 
-constexpr int64_t kPageNumberMax = 1'000'000;  // beyond every end
-constexpr size_t kSubjectMax = 50;             // characters
-constexpr size_t kAuthorMax = 200;             // characters
+constexpr int64_t kPageNumberMax = 1'000'000;  // Exceeds the page count of any catalogue.
+constexpr size_t kSubjectMax = 50;  // In characters.
+constexpr size_t kAuthorMax = 200;  // In characters.
 constexpr size_t kCursorBytesMax = 64;
 
 constexpr std::pair<std::string_view, SearchMode> kModes[] = {{"keyword", SearchMode::kKeyword},
@@ -38,12 +38,13 @@ std::optional<int64_t> read_whole_number(std::string_view text, int64_t min, int
   return value;
 }
 
-// Each sets its field, or says what is wrong.
+// Each read_* function below sets one field of `request` and returns an error message, or an empty
+// string on success.
 std::string read_question(const std::string& text, BrowseRequest& request) {
   request.question = base::clean_text(text);
   const auto count = characters(request.question);
   if (!count || *count < 1 || *count > kQuestionCharactersMax)
-    return "Is 1 to 200 characters of text.";
+    return "Must be 1 to 200 characters of text.";
   return "";
 }
 
@@ -53,15 +54,15 @@ std::string read_mode(const std::string& text, BrowseRequest& request) {
     request.mode = mode;
     return "";
   }
-  return "Is keyword, semantic or hybrid.";
+  return "Must be keyword, semantic or hybrid.";
 }
 
 std::string read_language(const std::string& text, BrowseRequest& request) {
   request.filters.language = language_code(text);
-  return request.filters.language ? "" : "Is a language such as en, eng or English.";
+  return request.filters.language ? "" : "Must be a language such as en, eng or English.";
 }
 
-// Text of 1 to `most` characters.
+// Returns the normalized text, or nullopt unless it has 1 to `characters_max` printable characters.
 std::optional<std::string> read_text(const std::string& text, size_t most) {
   std::string cleaned = base::clean_text(text);
   const auto count = characters(cleaned);
@@ -71,34 +72,34 @@ std::optional<std::string> read_text(const std::string& text, size_t most) {
 
 std::string read_subject(const std::string& text, BrowseRequest& request) {
   request.filters.subject = read_text(text, kSubjectMax);
-  return request.filters.subject ? "" : "Is one subject of a book.";
+  return request.filters.subject ? "" : "Must be one subject of 1 to 50 characters.";
 }
 
 std::string read_author(const std::string& text, BrowseRequest& request) {
   request.filters.author = read_text(text, kAuthorMax);
-  return request.filters.author ? "" : "Is the name of an author, or a part of it.";
+  return request.filters.author ? "" : "Must be an author's full or partial name of 1 to 200 characters.";
 }
 
 std::string read_max_price(const std::string& text, BrowseRequest& request) {
   request.filters.price_minor_max = read_whole_number(text, 0, kPriceMinorMax);
-  return request.filters.price_minor_max ? "" : "A whole number of minor units, 0 to 100000000.";
+  return request.filters.price_minor_max ? "" : "Must be an integer from 0 to 100000000, in minor units.";
 }
 
 std::string read_in_stock(const std::string& text, BrowseRequest& request) {
   request.filters.in_stock = text == "true";
-  return text == "true" || text == "false" ? "" : "Is true or false.";
+  return text == "true" || text == "false" ? "" : "Must be true or false.";
 }
 
 std::string read_limit(const std::string& text, BrowseRequest& request) {
   const auto limit = read_whole_number(text, 1, kPageMax);
   request.limit = static_cast<size_t>(limit.value_or(0));
-  return limit ? "" : "From 1 to 100.";
+  return limit ? "" : "Must be an integer from 1 to 100.";
 }
 
 std::string read_page(const std::string& text, BrowseRequest& request) {
   const auto page = read_whole_number(text, 1, kPageNumberMax);
   request.page = static_cast<size_t>(page.value_or(1));
-  return page ? "" : "The number of a page, from 1 on.";
+  return page ? "" : "Must be an integer from 1 to 1000000.";
 }
 
 std::string read_sort(const std::string& text, BrowseRequest& request) {
@@ -107,12 +108,12 @@ std::string read_sort(const std::string& text, BrowseRequest& request) {
     request.sort = sort;
     return "";
   }
-  return "Is title, price, year, each with - before it for the other way, newest or relevance.";
+  return "Must be title, -title, price, -price, year, -year, newest or relevance.";
 }
 
 std::string read_cursor(const std::string& text, BrowseRequest& request) {
   if (text.empty() || text.size() > kCursorBytesMax || !printable(text))
-    return "Take it from next_cursor of a page.";
+    return "Must be the next_cursor value of a previous page.";
   request.cursor = text;
   return "";
 }
@@ -137,12 +138,12 @@ std::variant<BrowseRequest, BadParameter> read_browse_request(
     const auto parameter = std::find_if(std::begin(kParameters), std::end(kParameters),
                                         [&](const Parameter& known) { return known.name == name; });
     if (parameter == std::end(kParameters)) continue;
-    if (!seen.insert(name).second) return BadParameter{name, "Is given more than once."};
+    if (!seen.insert(name).second) return BadParameter{name, "Must not appear more than once."};
     if (std::string wrong = parameter->read(value, request); !wrong.empty())
       return BadParameter{name, std::move(wrong)};
   }
   if (seen.contains("page") && seen.contains("cursor"))
-    return BadParameter{"page", "A cursor says already where to go on: give one of the two."};
+    return BadParameter{"page", "Must not be combined with cursor."};
   return request;
 }
 

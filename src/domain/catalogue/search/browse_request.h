@@ -16,38 +16,38 @@ inline constexpr size_t kPageMax = 100;
 inline constexpr size_t kPageDefault = 20;
 inline constexpr size_t kQuestionCharactersMax = 200;
 
-// What a search looks at.
+// Retrieval method: full-text search, vector similarity, or a fusion of both.
 enum class SearchMode { kKeyword, kSemantic, kHybrid };
 
-// The order of a list. Books that are equal in it follow by title.
+// Sort order of a result list. Ties are broken by title.
 enum class Sort { kUsual, kTitle, kTitleDown, kPrice, kPriceDown, kYear, kYearDown };
 
-// What a reader asks the catalogue for: all books, or, with a question, the best answers.
+// A validated request to list or search the catalogue (GET /v1/books).
 struct BrowseRequest {
-  std::string question;  // cleaned; empty: list all
+  std::string question;  // Normalized search query; empty lists all books.
   SearchMode mode = SearchMode::kHybrid;
   Filters filters;
-  Sort sort = Sort::kUsual;  // by title, or the best answer first
+  Sort sort = Sort::kUsual;  // Default: by title, or by relevance if there is a query.
   size_t limit = kPageDefault;
-  size_t page = 1;     // from 1; what a cursor says goes before it
-  std::string cursor;  // as it came; empty: the page with that number
+  size_t page = 1;  // 1-based; ignored if `cursor` is set.
+  std::string cursor;  // Opaque value from the client; empty selects `page`.
 };
 
 struct BadParameter {
   std::string name;
-  std::string reason;  // one sentence for the person who wrote it
+  std::string reason;  // Error message for the API client.
 };
 
-// Reads the parameters q, mode, language, subject, author, max_price, in_stock, sort, limit, page
-// and cursor of a request, each at most once; others are not looked at. The first wrong one is
-// named.
+// Parses the URL parameters q, mode, language, subject, author, max_price, in_stock, sort, limit,
+// page and cursor, and ignores all others. Returns the first parameter that is invalid or repeated,
+// if any. `page` and `cursor` are mutually exclusive.
 std::variant<BrowseRequest, BadParameter> read_browse_request(
     std::span<const std::pair<std::string, std::string>> parameters);
 
 std::string_view to_string(SearchMode mode);
 
-// The parameters that ask the same again, but for the page and the cursor: "q=dune&limit=5", for a
-// link. `encode` percent-encodes a value.
+// Formats `request` as a URL query string without page and cursor, e.g. "q=dune&limit=5", for
+// pagination links. `encode` percent-encodes a value.
 std::string browse_parameters(const BrowseRequest& request,
                               std::string (*encode)(std::string_view));
 

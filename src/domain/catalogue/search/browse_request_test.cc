@@ -19,7 +19,7 @@ std::string as_is(std::string_view text) {
   return std::string(text);
 }
 
-TEST(BrowseRequest, NothingAskedIsTheFirstPageOfAllBooks) {
+TEST(BrowseRequest, DefaultsToFirstPageOfAllBooks) {
   const auto read = read_browse_request({});
   const auto& request = std::get<BrowseRequest>(read);
   EXPECT_EQ(request.question, "");
@@ -27,7 +27,7 @@ TEST(BrowseRequest, NothingAskedIsTheFirstPageOfAllBooks) {
   EXPECT_FALSE(request.filters.any());
 }
 
-TEST(BrowseRequest, EveryParameterIsRead) {
+TEST(BrowseRequest, ParsesEveryParameter) {
   const auto read = read_browse_request(Parameters{{"q", "  dune "},
                                                    {"mode", "keyword"},
                                                    {"language", "en"},
@@ -50,7 +50,7 @@ TEST(BrowseRequest, EveryParameterIsRead) {
             "&max_price=1999&in_stock=true&sort=-year&limit=7");
 }
 
-TEST(BrowseRequest, TheWrongOneIsNamed) {
+TEST(BrowseRequest, ErrorNamesInvalidParameter) {
   const Parameters wrong = {{"q", ""},
                             {"q", "   "},
                             {"q", std::string(201, 'a')},
@@ -87,7 +87,7 @@ TEST(BrowseRequest, TheWrongOneIsNamed) {
     EXPECT_EQ(bad_name({{name, "keyword"}, {name, "keyword"}}), std::string(name));
 }
 
-TEST(BrowseRequest, WhatIsPastedIsCleaned) {
+TEST(BrowseRequest, NormalizesPastedText) {
   const auto read = read_browse_request(Parameters{{"q", "\u200bthe\u00a0 sea \n"},
                                                    {"language", "English"},
                                                    {"author", " Le\u00a0Guin"},
@@ -99,20 +99,19 @@ TEST(BrowseRequest, WhatIsPastedIsCleaned) {
   EXPECT_EQ(request.limit, 5u);
 }
 
-TEST(BrowseRequest, APageIsNamedByItsNumberOrByACursorButNotByBoth) {
+TEST(BrowseRequest, PageAndCursorAreMutuallyExclusive) {
   EXPECT_EQ(std::get<BrowseRequest>(read_browse_request(Parameters{{"page", "3"}})).page, 3u);
   EXPECT_EQ(bad_name({{"page", "3"}, {"cursor", "b1"}}), "page");
 }
 
-TEST(BrowseRequest, AQuestionIsMeasuredInCharacters) {
+TEST(BrowseRequest, QueryLengthIsMeasuredInCharacters) {
   std::string question;
   for (int i = 0; i < 200; ++i) question += "\u96ea";
   EXPECT_EQ(bad_name({{"q", question}}), "");
   EXPECT_EQ(bad_name({{"q", question + "a"}}), "q");
 }
 
-// Whatever comes: it is a request within the limits, or one parameter is named.
-RC_GTEST_PROP(BrowseRequest, AnyParametersGiveARequestWithinTheLimitsOrAName,
+RC_GTEST_PROP(BrowseRequest, ArbitraryValueYieldsValidRequestOrNamedError,
               (const std::string& value)) {
   const auto name =
       *rc::gen::element<std::string>("q", "mode", "language", "subject", "max_price", "in_stock",

@@ -11,14 +11,14 @@
 namespace bookstore::catalogue {
 namespace {
 
-// In minor units. A shelf of books is told apart by these, whatever the shop's currency is called.
+// Upper bounds of the price facet in minor units. They are the same for every currency.
 constexpr std::array<int64_t, 3> kPriceSteps = {1'000, 1'500, 2'500};
 
 constexpr base::DurationMs kFreshMs = 10'000;
-constexpr base::DurationMs kPatienceMs = 300;  // of a page that could do without
+constexpr base::DurationMs kPatienceMs = 300;  // Short because a page can be served without counts.
 constexpr base::DurationMs kBehindMs = 20'000;
 
-// One question for each filter. `which` limits the books; the filters' parameters begin at `first`.
+// One statement per facet. `condition` restricts the books; filter parameters start at $`first`.
 struct CountStatements {
   CountStatements(const std::string& which, int first)
       : total("SELECT count(*) AS books FROM catalogue.book b WHERE " + which + " FILTERS", "b",
@@ -50,7 +50,7 @@ struct CountStatements {
   }
 };
 
-// The filters but for one, of which every value is to be counted.
+// Returns a copy of `filters` modified by `modify`. Each facet is counted without its own filter.
 Filters without(Filters filters, const std::function<void(Filters&)>& take_off) {
   take_off(filters);
   return filters;
@@ -117,7 +117,7 @@ absl::StatusOr<FilterCounts> FilterCounter::count_now(const Filters& filters,
   static const CountStatements statements("true", 1);
   BOOKSTORE_ASSIGN_OR_RETURN(auto counts, count_with(pool_, statements, {}, filters, deadline));
   const base::SteadyMs now_ms = pool_.clock().steady_ms();
-  // Where no more can be remembered, the next page counts again.
+  // If the cache is full, the next request counts again.
   static_cast<void>(known_.put(name_of(filters), {counts, now_ms}, now_ms));
   return counts;
 }

@@ -16,31 +16,33 @@
 
 namespace bookstore::catalogue {
 
-// How many books each value of a filter would leave, as the other filters are set: what a page
-// offers beside its list.
+// Facet counts for a result list: the number of books that each value of a filter would match, with
+// all other filters applied.
 struct FilterCounts {
   template <class Value>
   using Of = std::vector<std::pair<Value, int64_t>>;
 
-  int64_t total = 0;                    // books that pass all filters
-  Of<std::string> languages, subjects;  // most books first, at most kValuesMax
-  Of<int64_t> prices;                   // that cost no more, of a few round prices
+  int64_t total = 0;  // Books that match all filters.
+  Of<std::string> languages, subjects;  // By descending count; at most kValuesMax each.
+  Of<int64_t> prices;  // Books at or below each of a few prices in minor units.
   int64_t in_stock = 0;
 };
 
-// Counts in PostgreSQL. Any thread; blocks in the database.
+// Computes and caches facet counts in PostgreSQL for the catalogue API. Must be owned by a
+// shared_ptr. Thread-safe. Calls block on the database.
 class FilterCounter : public std::enable_shared_from_this<FilterCounter> {
  public:
   static constexpr int kValuesMax = 50;
 
-  // `threads` does what nobody should wait for; it ends before the pool does.
+  // `threads` runs background refreshes and must be stopped before `pool` is destroyed.
   FilterCounter(postgres::Pool& pool, base::WorkerPool& threads) : pool_(pool), threads_(threads) {}
 
-  // Of the whole catalogue each book is looked at, which takes a tenth of a second for some ten
-  // thousand. So a number may be old: it is told as it was, and counted anew behind the answer.
-  // DeadlineExceeded where it was never counted and would take too long; later it is known.
+  // Returns the facet counts of the whole catalogue. Counting scans every book (about 100 ms for a
+  // few tens of thousands), so results are cached: an entry older than 10 s is returned as is and
+  // refreshed in the background. On a cache miss, returns DeadlineExceeded if counting takes more
+  // than 300 ms, and fills the cache in the background.
   absl::StatusOr<FilterCounts> count(const Filters& filters, base::Deadline deadline);
-  // Of these books alone: the answers to a question.
+  // Returns the facet counts of `book_ids`, typically the results of a query. Not cached.
   absl::StatusOr<FilterCounts> count_among(const std::vector<std::string>& book_ids,
                                            const Filters& filters, base::Deadline deadline);
 
@@ -55,7 +57,7 @@ class FilterCounter : public std::enable_shared_from_this<FilterCounter> {
   postgres::Pool& pool_;
   base::WorkerPool& threads_;
   base::ExpiringMap<Known> known_{{.lifetime_ms = 600'000, .capacity = 256}};
-  std::atomic<bool> counting_{false};  // behind an answer: one at a time
+  std::atomic<bool> counting_{false};  // Limits background refreshes to one at a time.
 };
 
 }  // namespace bookstore::catalogue

@@ -14,7 +14,7 @@ using ::testing::ElementsAre;
 using ::testing::IsEmpty;
 using ::testing::Pair;
 
-class FilterCountsTest : public testing::Test {
+class FacetCountsTest : public testing::Test {
  protected:
   void SetUp() override {
     if (!TestDatabase::available()) GTEST_SKIP() << TestDatabase::kSkipReason;
@@ -45,11 +45,11 @@ class FilterCountsTest : public testing::Test {
     if (!counter_) counter_ = std::make_shared<FilterCounter>(database().pool(), threads_);
     return *counter_;
   }
-  base::WorkerPool threads_{"behind", 1, 8};
+  base::WorkerPool threads_{"refresh", 1, 8};
   std::shared_ptr<FilterCounter> counter_;
 };
 
-TEST_F(FilterCountsTest, WithoutAFilterEveryBookCounts) {
+TEST_F(FacetCountsTest, CountsAllBooksWithoutFilters) {
   const FilterCounts counts = count({});
   EXPECT_EQ(counts.total, 3);
   EXPECT_THAT(counts.languages, ElementsAre(Pair("en", 2), Pair("de", 1)));
@@ -58,7 +58,7 @@ TEST_F(FilterCountsTest, WithoutAFilterEveryBookCounts) {
   EXPECT_EQ(counts.in_stock, 1);
 }
 
-TEST_F(FilterCountsTest, AFilterDoesNotLimitItsOwnValues) {
+TEST_F(FacetCountsTest, FacetIgnoresItsOwnFilter) {
   const FilterCounts english = count({.language = "en"});
   EXPECT_EQ(english.total, 2);
   EXPECT_THAT(english.languages, ElementsAre(Pair("en", 2), Pair("de", 1)));
@@ -69,7 +69,7 @@ TEST_F(FilterCountsTest, AFilterDoesNotLimitItsOwnValues) {
   EXPECT_THAT(cheap.prices, ElementsAre(Pair(1'000, 1), Pair(1'500, 1), Pair(2'500, 1)));
 }
 
-TEST_F(FilterCountsTest, AnswersToAQuestionAreCountedAmongThemselves) {
+TEST_F(FacetCountsTest, CountAmongIsRestrictedToGivenBooks) {
   const auto counts = counter().count_among({"b", "c"}, {.language = "de"}, deadline());
   ASSERT_TRUE(counts.ok()) << counts.status();
   EXPECT_EQ(counts->total, 1);
@@ -79,14 +79,14 @@ TEST_F(FilterCountsTest, AnswersToAQuestionAreCountedAmongThemselves) {
   EXPECT_THAT(counter().count_among({}, {}, deadline())->languages, IsEmpty());
 }
 
-TEST_F(FilterCountsTest, TheWholeCatalogueIsNotCountedForEachReader) {
+TEST_F(FacetCountsTest, CachesCountsPerFilterCombination) {
   EXPECT_EQ(count({}).total, 3);
   sql("DELETE FROM catalogue.book WHERE book_id = 'c'");
   EXPECT_EQ(count({}).total, 3);
-  EXPECT_EQ(count({.language = "en"}).total, 2) << "another question";
+  EXPECT_EQ(count({.language = "en"}).total, 2) << "different filters use another cache entry";
 }
 
-TEST_F(FilterCountsTest, WhatTakesTooLongIsCountedBehindTheAnswer) {
+TEST_F(FacetCountsTest, TimedOutCountCompletesInBackground) {
   {
     auto lease = database().pool().acquire(deadline());
     ASSERT_TRUE(lease.ok()) << lease.status();
@@ -94,7 +94,7 @@ TEST_F(FilterCountsTest, WhatTakesTooLongIsCountedBehindTheAnswer) {
     EXPECT_FALSE(counter().count({}, deadline()).ok());
     ASSERT_TRUE((*lease)->run("ROLLBACK", deadline()).ok());
   }
-  threads_.stop();  // when all it was given is done
+  threads_.stop();  // Waits for the background refresh.
   const auto known = counter().count({}, base::Deadline::at(0));
   ASSERT_TRUE(known.ok()) << known.status();
   EXPECT_EQ(known->total, 3);

@@ -7,13 +7,13 @@ namespace {
 
 constexpr size_t kLanguage = 1, kSubject = 2, kPrice = 4, kInStock = 8, kAuthor = 16;
 
-// What the combination adds to a WHERE.
+// Returns the " AND …" conditions for the filters in the bit mask `combination`.
 std::string conditions(size_t combination, const std::string& book, int first) {
   std::string text;
   int next = first;
   const auto parameter = [&] { return "$" + std::to_string(next++); };
   if (combination & kLanguage) text += " AND " + book + ".language = " + parameter();
-  if (combination & kSubject)  // no sub-select: the planner must see how common a subject is
+  if (combination & kSubject)  // No subquery, so that the planner can estimate selectivity.
     text += " AND " + book + ".plain_subjects @> ARRAY[catalogue.plain(" + parameter() + ")]";
   if (combination & kPrice) text += " AND " + book + ".price_minor <= " + parameter();
   if (combination & kAuthor)

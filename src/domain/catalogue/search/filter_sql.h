@@ -12,19 +12,21 @@
 
 namespace bookstore::catalogue {
 
-// One statement a combination of filters, so that each has a plan of its own and an unset filter
-// costs nothing. `sql` holds the word FILTERS where " AND …" belongs; `book` is the alias of
-// catalogue.book or catalogue.published_books; the filters' parameters begin at `first`.
-// Immutable; make it once, as a constant: the texts must outlive every statement.
+// An SQL statement over books, expanded for every combination of Filters so that each combination
+// has its own query plan and unset filters cost nothing. Immutable. Create it as a static constant,
+// because the returned statements refer to its strings.
 class FilteredStatement {
  public:
+  // `sql` contains the placeholder FILTERS, which is replaced by the " AND …" conditions. `book` is
+  // the alias of catalogue.book or catalogue.published_books. Filter parameters start at $`first`.
   FilteredStatement(std::string_view sql, std::string_view book, int first);
-  // The same where the text depends on whether there is any filter.
+  // Like the constructor above, for SQL that depends on whether any filter is set.
   FilteredStatement(const std::function<std::string(bool filtered)>& sql, std::string_view book,
                     int first);
 
   postgres::Statement operator()(const Filters& filters) const { return {texts_[index(filters)]}; }
-  // Adds the filters' values to the parameters before `first`.
+  // Appends the values of the set filters to `params`, which must hold the parameters before
+  // `first`.
   static void add_params(const Filters& filters, std::vector<postgres::Param>& params);
 
  private:

@@ -14,10 +14,11 @@
 namespace bookstore::catalogue {
 namespace {
 
-// Shares are sums of fractions.
+// Coverage that counts as complete. Below 1 to allow for floating-point rounding.
 constexpr double kNearlyAll = 0.99;
 
-// The share of the question that a book has: one match a word, of those that there are.
+// Returns an SQL expression for a book's coverage of the query: the sum of the weights ($4) of the
+// terms ($3) that it matches.
 std::string share_sql() {
   std::string sql;
   for (size_t word = 1; word <= KeywordSearch::kWordsMax; ++word) {
@@ -28,15 +29,15 @@ std::string share_sql() {
   return sql;
 }
 
-// Best first by that share and, among books that have alike, by how like its title the question is.
-// A title that is the question, and the author whose name it is, count as much as all its words.
-// Trigrams, the dearest part, are compared for the first 30 alone: those are the ones with its
-// words in a short title or in the authors' names.
+// Ranks candidates by coverage, then by trigram similarity between title and query. An exact title
+// or author match adds 1, the same as full coverage. Trigram similarity is expensive, so it is
+// computed only for the top 30 candidates, preferring those with the terms in a short title or in
+// the authors' names.
 const FilteredStatement& found_statement() {
   static const FilteredStatement statement(
       "SELECT book_id, share, share "
-      " + 0.2 * CASE WHEN place <= 30 THEN public.similarity(plain_title, question) ELSE 0 END "
-      " + CASE WHEN plain_title = question OR search @@ $8::tsquery THEN 1 ELSE 0 END AS score "
+      " + 0.2 * CASE WHEN place <= 30 THEN public.similarity(plain_title, query_text) ELSE 0 END "
+      " + CASE WHEN plain_title = query_text OR search @@ $8::tsquery THEN 1 ELSE 0 END AS score "
       "FROM ("
       " SELECT book_id, plain_title, search, share, "
       "  row_number() OVER (ORDER BY share DESC, titled DESC, book_id) AS place "
@@ -46,7 +47,7 @@ const FilteredStatement& found_statement() {
           "titled "
           "  FROM catalogue.book b WHERE b.search @@ $1::tsquery FILTERS LIMIT $2) candidate "
           " ORDER BY place LIMIT $5) best, "
-          "(SELECT catalogue.plain($6) AS question OFFSET 0) asked "
+          "(SELECT catalogue.plain($6) AS query_text OFFSET 0) normalized "
           "ORDER BY score DESC, place",
       "b", 9);
   return statement;
@@ -76,8 +77,8 @@ struct KeywordSearch::Asked {
   const AskedWords words;
 };
 
-// Adds the books to the answer, each once with its better score. Gives the greatest share of the
-// question that one of them has.
+// Scores the books that match the tsquery `candidates` and merges them into `result`, keeping the
+// higher score of a duplicate. Returns the highest coverage among them.
 absl::StatusOr<double> KeywordSearch::look_up(Asked& asked, const TextMatch& match,
                                               const std::string& candidates, Answer& answer) {
   std::vector<postgres::Param> params = {candidates,
@@ -110,6 +111,8 @@ absl::StatusOr<double> KeywordSearch::look_up(Asked& asked, const TextMatch& mat
   return share;
 }
 
+// Retries a possible name or title with one term replaced by a similar one. Sets
+// `result.corrected_query` if that finds a better top result.
 absl::Status KeywordSearch::read_again(Asked& asked, Answer& answer) {
   if (!may_be_name(asked.words.words)) return absl::OkStatus();
   BOOKSTORE_ASSIGN_OR_RETURN(const auto others,
@@ -169,7 +172,7 @@ absl::StatusOr<KeywordSearch::Answer> KeywordSearch::search_as_written(const std
     BOOKSTORE_ASSIGN_OR_RETURN(const double has, look_up(asked, match, *candidates, answer));
     share = std::max(share, has);
   }
-  // A guess at one word of a sentence is nothing to tell the reader: all words must be found.
+  // Reports spelling corrections only if some book matches all terms.
   const double whole = std::accumulate(match.shares.begin(), match.shares.end(), 0.0);
   if (share >= kNearlyAll * whole) {
     BOOKSTORE_ASSIGN_OR_RETURN(answer.read_as,

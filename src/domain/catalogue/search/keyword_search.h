@@ -12,37 +12,41 @@
 
 namespace bookstore::catalogue {
 
-// Finds books by the words of a question, in PostgreSQL: full text without accents, by the stems of
-// English, of the language asked for and of the one it seems to be in, and as written; words that
-// no book has are read as those that are spelt or sound nearly so (vocabulary.h). A title that is
-// the question and the books of the author who is named come before books that merely have the
-// words. Any thread; blocks in the database.
+// Full-text search over the catalogue in PostgreSQL; the keyword half of hybrid search.
+//
+// Terms match without accents, both literally and after stemming in English, the language of the
+// filter and the detected language of the query. Unknown terms are replaced by terms with similar
+// spelling or sound (vocabulary.h). An exact title or author match ranks above books that only
+// contain the terms.
+//
+// `pool` must outlive this object. Thread-safe. Calls block on the database.
 class KeywordSearch {
  public:
-  // Words of a question that count; the others are not looked at.
+  // Maximum number of query terms; further terms are ignored.
   static constexpr size_t kWordsMax = 12;
-  // Books that are scored for one question; see plan_text_match.
+  // Maximum number of books scored per lookup; see plan_text_match().
   static constexpr size_t kCandidatesMax = 300;
 
   explicit KeywordSearch(postgres::Pool& pool) : pool_(pool) {}
 
   struct Answer {
-    std::vector<std::string> named;  // the book of that ISBN or id
-    std::vector<Found> found;        // by words, best first, at most kListDepth
-    bool known = false;              // some book has a word of the question as it is written
-    // How the question was read to find the first book, in small letters without accents; empty: as
-    // it was asked.
+    std::vector<std::string> named;  // Books whose ISBN or id equals the query.
+    std::vector<Found> found;  // Best first; at most kListDepth.
+    bool known = false;  // See ParsedQuery::has_known_term().
+    // The corrected query that found the top result, in lower case without accents. Empty if the
+    // query was not corrected.
     std::string read_as;
   };
-  // A question that is an ISBN has that book alone, or none. Else two round trips; one more for a
-  // surname that many books have as a word, and one where no book has the words together. A name or
-  // a title with a wrong word takes three more. A number that no book has is looked for once more
-  // in words: readers ask for "1984", and the title is "Nineteen Eighty-Four".
+  // Returns the books that match `query` and `filters`. An ISBN matches only the books with that
+  // ISBN. Other queries take two database round trips, plus one for a surname that is also a common
+  // term, one if no book contains all terms, and three for a name or title with one wrong term. If
+  // no term is known, retries with numbers spelled out, so that "1984" finds "Nineteen
+  // Eighty-Four".
   absl::StatusOr<Answer> search(const std::string& question, const Filters& filters,
                                 base::Deadline deadline);
 
  private:
-  struct Asked;  // one question while it is answered
+  struct Asked;  // State of one search.
   absl::StatusOr<Answer> search_as_written(const std::string& question, const Filters& filters,
                                            base::Deadline deadline);
   static absl::StatusOr<double> look_up(Asked& asked, const TextMatch& match,

@@ -69,7 +69,7 @@ class KeywordSearchTest : public testing::Test {
   }
 };
 
-TEST_F(KeywordSearchTest, AnIsbnHasItsBookAloneHoweverItIsWritten) {
+TEST_F(KeywordSearchTest, IsbnInAnyNotationMatchesOnlyItsBook) {
   for (const char* isbn : {"9780441013593", "978-0-441-01359-3", "0441013597", "0-441-01359-7",
                            "ISBN 978 0441013593"}) {
     const auto answer = search(isbn);
@@ -78,77 +78,77 @@ TEST_F(KeywordSearchTest, AnIsbnHasItsBookAloneHoweverItIsWritten) {
   }
   const auto nobodys = search("9780306406157");
   EXPECT_THAT(nobodys.named, IsEmpty());
-  EXPECT_THAT(nobodys.found, IsEmpty()) << "no other ISBN is as good";
+  EXPECT_THAT(nobodys.found, IsEmpty()) << "an ISBN must not match fuzzily";
 }
 
-TEST_F(KeywordSearchTest, AnIdIsNamedAndSearchedFor) {
+TEST_F(KeywordSearchTest, BookIdMatchesExactlyAndAsTerm) {
   const auto answer = search("whale");
   EXPECT_THAT(answer.named, ElementsAre("whale"));
   EXPECT_THAT(found("whale"), ElementsAre("whale"));
 }
 
-TEST_F(KeywordSearchTest, AccentsCapitalsAndPunctuationDoNotMatter) {
+TEST_F(KeywordSearchTest, IgnoresAccentsCaseAndPunctuation) {
   EXPECT_THAT(found("CIEN ANOS DE SOLEDAD"), Contains("anos"));
   EXPECT_EQ(found("garcia marquez").at(0), "anos");
   EXPECT_EQ(found("l’etranger").at(0), "stranger");
   EXPECT_EQ(found("moby dick").at(0), "whale");
   EXPECT_EQ(found("tcp ip illustrated").at(0), "tcp");
-  EXPECT_EQ(found("E\u0301tranger").at(0), "stranger") << "an accent as a character of its own";
+  EXPECT_EQ(found("E\u0301tranger").at(0), "stranger") << "combining accent";
 }
 
-TEST_F(KeywordSearchTest, WordsAreFoundByTheirStems) {
+TEST_F(KeywordSearchTest, MatchesTermsByStem) {
   EXPECT_EQ(found("hunting whales").at(0), "whale");
   EXPECT_EQ(found("generación", {.language = "es"}).at(0), "anos");
   EXPECT_EQ(found("fishermen fight").at(0), "sea");
 }
 
-TEST_F(KeywordSearchTest, AQuestionIsReadInTheLanguageThatItSeemsToBeIn) {
+TEST_F(KeywordSearchTest, StemsInDetectedQueryLanguage) {
   EXPECT_THAT(found("la historia de una familia"), ElementsAre("anos")) << "by the stem of familia";
   EXPECT_THAT(found("l'histoire des plages et de la mer"), ElementsAre("stranger"));
   EXPECT_THAT(found("der und die"), IsEmpty());
 }
 
-TEST_F(KeywordSearchTest, ABookIsWorthTheShareOfTheQuestionThatItHas) {
+TEST_F(KeywordSearchTest, ScoreReflectsQueryCoverage) {
   const auto score = [](const std::string& question) { return search(question).found.at(0).score; };
   EXPECT_GE(score("moby dick"), 1);
   EXPECT_GE(score("melville whale"), 1);
-  const double half = score("whale submarine");  // nobody has a submarine
+  const double half = score("whale submarine");  // No book contains "submarine".
   EXPECT_GT(half, 0.2);
   EXPECT_LT(half, 0.8);
 }
 
-TEST_F(KeywordSearchTest, MisspeltWordsAreReadAsTheNearest) {
+TEST_F(KeywordSearchTest, CorrectsMisspelledTerms) {
   EXPECT_EQ(found("Hemmingway").at(0), "sea");
   EXPECT_EQ(found("Strustrup").at(0), "cpp");
   EXPECT_EQ(found("marqez soledat").at(0), "anos");
   EXPECT_THAT(found("xqzvw"), IsEmpty());
 }
 
-TEST_F(KeywordSearchTest, ANumberIsFoundInWords) {
+TEST_F(KeywordSearchTest, NumberMatchesSpelledOutTitle) {
   put({book("big", "Nineteen Eighty-Four", "George Orwell", "en", "dystopia",
             "Somebody watches.")});
   EXPECT_THAT(found("1984"), ElementsAre("big"));
   EXPECT_EQ(search("1984").read_as, "nineteen eighty four");
   EXPECT_EQ(found("orwel 1984").at(0), "big");
-  EXPECT_THAT(found("1977"), IsEmpty()) << "nineteen alone is not what was asked for";
+  EXPECT_THAT(found("1977"), IsEmpty()) << "matching only 'nineteen' is not enough";
   EXPECT_EQ(search("1977").read_as, "");
 }
 
-TEST_F(KeywordSearchTest, TheLastWordMayStillBeTyped) {
+TEST_F(KeywordSearchTest, LastTermMatchesAsPrefix) {
   EXPECT_THAT(found("her"), ElementsAre("dune", "whale")) << "Herbert and Herman";
   EXPECT_THAT(found("ernest hem"), ElementsAre("sea"));
-  EXPECT_EQ(search("ernest hem").read_as, "") << "nothing was guessed";
-  EXPECT_THAT(found("hem ernest")[0], "sea") << "whatever the first one means";
+  EXPECT_EQ(search("ernest hem").read_as, "") << "a prefix match is not a correction";
+  EXPECT_THAT(found("hem ernest")[0], "sea") << "the complete term is enough";
   EXPECT_THAT(found("dun"), ElementsAre("dune"));
   EXPECT_EQ(found("gabriel garcía már").at(0), "anos");
   EXPECT_THAT(found("melv", {.language = "fr"}), IsEmpty());
 }
 
-TEST_F(KeywordSearchTest, WhatTellsProgrammingLanguagesApartIsKept) {
+TEST_F(KeywordSearchTest, FindsCPlusPlus) {
   EXPECT_EQ(found("C++").at(0), "cpp");
 }
 
-TEST_F(KeywordSearchTest, WritingWithoutBlanksIsFoundByAnyPartOfIt) {
+TEST_F(KeywordSearchTest, MatchesSubstringsInScriptsWithoutSpaces) {
   put({book("wolf", "狼图腾", "姜戎", "zh", "novel", "Herders and wolves."),
        book("kitchen", "キッチン", "吉本ばなな", "ja", "novel", "Grief and cooking."),
        book("heart", "こころ", "夏目漱石", "ja", "novel", "A student and his teacher."),
@@ -168,7 +168,7 @@ TEST_F(KeywordSearchTest, WritingWithoutBlanksIsFoundByAnyPartOfIt) {
   }
 }
 
-TEST_F(KeywordSearchTest, SmallLettersOfAnyScriptAreEnough) {
+TEST_F(KeywordSearchTest, IgnoresCaseInCyrillicAndGreek) {
   put({book("inspector", "Ревизор", "Николай Гоголь", "ru", "play", "An inspector comes."),
        book("odyssey", "Οδύσσεια", "Όμηρος", "el", "epic", "A man goes home.")});
   for (const char* question : {"ревизор", "РЕВИЗОР", "гоголь"})
@@ -177,26 +177,26 @@ TEST_F(KeywordSearchTest, SmallLettersOfAnyScriptAreEnough) {
     EXPECT_THAT(found(question), ElementsAre("odyssey")) << question;
 }
 
-TEST_F(KeywordSearchTest, AnAuthorIsFoundInAnyOrderAndWithAnyInitials) {
+TEST_F(KeywordSearchTest, MatchesAuthorInAnyOrderAndInitialsFormat) {
   put({book("wild", "A Mountain", "P. D. James", "en", "novel", "Somebody climbs."),
        book("james", "The James Brothers", "Other One", "en", "history", "P and D of them.")});
   for (const char* name : {"P. D. James", "James, P.D.", "pd james", "James PD", "P.D.James"})
     EXPECT_EQ(found(name).at(0), "wild") << name;
 }
 
-TEST_F(KeywordSearchTest, ASurnameHasItsAuthorsBooksFirstAndTheWordLater) {
+TEST_F(KeywordSearchTest, RanksExactTitleThenSurnameThenTermMatches) {
   put({book("poems", "North and South", "Elizabeth Bishop", "en", "poetry", "Poems."),
        book("more", "Questions of Travel", "Elizabeth Bishop", "en", "poetry", "More poems."),
        book("word", "The Bishop", "Somebody Else", "en", "novel", "A bishop and another bishop."),
        book("title", "Bishop", "Third One", "en", "novel", "About one.")});
   const auto ids = found("bishop");
   ASSERT_EQ(ids.size(), 4u);
-  EXPECT_EQ(ids[0], "title") << "the whole title";
+  EXPECT_EQ(ids[0], "title") << "exact title match";
   EXPECT_EQ(ids[3], "word");
   EXPECT_EQ(search("bishop").read_as, "");
 }
 
-TEST_F(KeywordSearchTest, ANameIsFoundAsOneHearsItThoughItsWordsAreOthersNames) {
+TEST_F(KeywordSearchTest, CorrectsNamePhoneticallyEvenIfEachTermExists) {
   put({book("mind", "A Mind", "Jon Grey", "en", "science", "Thinking."),
        book("law", "The Partner", "John Grisham", "en", "thriller", "A lawyer runs."),
        book("gray", "Grisham and Gray", "Anna Moss", "en", "travel", "Two villages."),
@@ -208,14 +208,14 @@ TEST_F(KeywordSearchTest, ANameIsFoundAsOneHearsItThoughItsWordsAreOthersNames) 
   EXPECT_EQ(found("jeffrey moss").at(0), "stars");
 }
 
-TEST_F(KeywordSearchTest, ATitleWithOneWrongWordIsFound) {
+TEST_F(KeywordSearchTest, FindsTitleWithOneWrongTerm) {
   const auto answer = search("the old man and the see");
   ASSERT_FALSE(answer.found.empty());
   EXPECT_EQ(answer.found[0].id, "sea");
   EXPECT_EQ(search("The Old Man and the Sae").found.at(0).id, "sea");
 }
 
-TEST_F(KeywordSearchTest, LettersWithoutSenseAreNoWordsAndFindNothing) {
+TEST_F(KeywordSearchTest, GibberishHasNoKnownTermsAndNoResults) {
   for (const char* question : {"asdfgh", "lkjh poiu", "???", "qqq www"}) {
     const auto answer = search(question);
     EXPECT_FALSE(answer.known) << question;
@@ -224,13 +224,13 @@ TEST_F(KeywordSearchTest, LettersWithoutSenseAreNoWordsAndFindNothing) {
   EXPECT_TRUE(search("desert asdfgh").known);
 }
 
-TEST_F(KeywordSearchTest, ATitleComesBeforeAMention) {
+TEST_F(KeywordSearchTest, TitleMatchRanksAboveDescriptionMatch) {
   EXPECT_EQ(found("sea").at(0), "sea");
   EXPECT_EQ(found("desert").size(), 2u);
   EXPECT_EQ(found("the whale").at(0), "whale");
 }
 
-TEST_F(KeywordSearchTest, FiltersHoldForWordsAndForNames) {
+TEST_F(KeywordSearchTest, FiltersApplyToTermAndIsbnMatches) {
   EXPECT_THAT(found("sea", {.subject = "computing"}), IsEmpty());
   EXPECT_THAT(found("desert", {.language = "zh"}), ElementsAre("sahara"));
   EXPECT_THAT(found("desert", {.price_minor_max = 999}), IsEmpty());
@@ -240,7 +240,7 @@ TEST_F(KeywordSearchTest, FiltersHoldForWordsAndForNames) {
   EXPECT_THAT(found("desert", {.in_stock = true}), ElementsAre("dune"));
 }
 
-TEST_F(KeywordSearchTest, ABookThatTheVocabularyDoesNotKnowYetIsFoundAllTheSame) {
+TEST_F(KeywordSearchTest, FindsNewBookBeforeVocabularyRefresh) {
   Store store(TestDatabase::shared().pool());
   ASSERT_TRUE(store
                   .upsert(std::vector<Book>{book("new", "Zweimal Quux", "Nemo", "de", "x", "y")},
@@ -249,7 +249,7 @@ TEST_F(KeywordSearchTest, ABookThatTheVocabularyDoesNotKnowYetIsFoundAllTheSame)
   EXPECT_THAT(found("quux"), ElementsAre("new"));
 }
 
-TEST_F(KeywordSearchTest, NothingAPersonCanTypeIsAnError) {
+TEST_F(KeywordSearchTest, SpecialCharactersAndLongQueriesDoNotFail) {
   for (const char* question : {"'", "\\", "!!! ???", "a & b | !c", "(", "'' OR 1=1", ":*", "\"",
                                "the", "%_", "<->", "a:b:c", "\xF0\x9F\x98\x80", "0", "--"}) {
     search(question);

@@ -23,7 +23,7 @@ std::string join(std::string_view first, std::string_view second) {
 std::string words_of(int number) {
   if (number < 20) return std::string(kUpToNineteen[number]);
   if (number < 100) return join(kTens[number / 10], kUpToNineteen[number % 10]);
-  // Years are read in pairs.
+  // Years are spoken as two pairs of digits.
   const bool in_pairs = number > 1'100 && number < 2'000;
   if (in_pairs && number % 100 >= 10) return join(words_of(number / 100), words_of(number % 100));
   const int unit = number < 1'000 || in_pairs ? 100 : 1'000;

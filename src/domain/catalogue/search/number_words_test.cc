@@ -5,7 +5,7 @@
 namespace bookstore::catalogue {
 namespace {
 
-TEST(NumberWords, NumbersAreReadAsInTitles) {
+TEST(NumberWords, SpellsNumbersAsInTitles) {
   EXPECT_EQ(spell_numbers("1984"), "nineteen eighty four");
   EXPECT_EQ(spell_numbers("1905"), "nineteen hundred five");
   EXPECT_EQ(spell_numbers("20000 leagues"), "twenty thousand leagues");
@@ -14,7 +14,7 @@ TEST(NumberWords, NumbersAreReadAsInTitles) {
   EXPECT_EQ(spell_numbers("999999"), "nine hundred ninety nine thousand nine hundred ninety nine");
 }
 
-TEST(NumberWords, WhatIsNoNumberStays) {
+TEST(NumberWords, ReturnsEmptyWithoutSupportedNumber) {
   for (const char* question : {"", " ", "dune", "0", "000", "1234567", "c3po", "20,000", "-5"})
     EXPECT_EQ(spell_numbers(question), "") << question;
 }

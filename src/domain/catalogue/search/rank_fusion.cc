@@ -9,20 +9,20 @@
 namespace bookstore::catalogue {
 namespace {
 
-// Chosen on the tuning half of bench/search/questions.tsv, where 0.4 to 0.7 are as good.
+// Tuned on the tuning split of bench/search/queries.tsv; values from 0.4 to 0.7 perform equally.
 constexpr double kWordsWeight = 0.5;
 
-// The cosine from which on the nearest book answers a question, and the others beside it: measured
-// on the questions of bench/search/questions.tsv (docs/measurements/search.md). Random letters lie
-// near to some book in a language that the model does not know, so a question of which no book has
-// a word must be nearer.
+// Cosine similarity thresholds for the top hit, for the top hit of a query without known terms, and
+// for all other hits. Measured on bench/search/queries.tsv (docs/measurements/search.md). The
+// second is higher because random letters embed close to books in languages that the model does not
+// support.
 constexpr double kNearest = 0.28, kNearestOfUnknown = 0.45, kOthers = 0.2;
 
-// Where meaning is near to nothing, a book must have as much of the question's words: "rome" alone
-// is no answer to "cheap flights to rome".
+// Keyword score that the top hit needs if there is no semantic hit. For example, matching only
+// "rome" is not enough for "cheap flights to rome".
 constexpr double kWordsAlone = 0.5;
 
-// Those of `meaning` that answer: it is sorted, so they are its beginning.
+// Returns the prefix of the sorted list `semantic` that passes the similarity thresholds.
 std::span<const Found> near_enough(std::span<const Found> meaning, bool known) {
   if (meaning.empty() || meaning[0].score < (known ? kNearest : kNearestOfUnknown)) return {};
   const auto end = std::find_if(meaning.begin(), meaning.end(),
@@ -70,7 +70,7 @@ std::vector<std::string> rank_answers(SearchMode mode, SearchLists lists) {
       lists.words[0].score < kWordsAlone) {
     return std::move(lists.named);
   }
-  // How near a book is counts for those that words found, however little it is.
+  // Fuses with the unfiltered list, so that keyword hits keep their similarity even if it is low.
   std::vector<std::string> ranked = fuse(lists.words, *lists.meaning);
   std::set<std::string_view> answers;
   for (const std::span<const Found> found : {std::span<const Found>(lists.words), meaning})

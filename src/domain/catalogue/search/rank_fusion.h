@@ -10,45 +10,49 @@
 
 namespace bookstore::catalogue {
 
-// The best of each way to search that take part in an answer; a page never leads beyond.
+// Combines keyword and semantic search results into one ranking for the catalogue API. Pure
+// functions.
+
+// Number of top results taken from each retrieval method. Pagination ends after them.
 inline constexpr size_t kListDepth = 50;
-// So an answer has at most that many books of two lists, and those that the question names.
+// Maximum length of a fused ranking: both lists plus an exact id or ISBN match.
 inline constexpr size_t kAnswersMax = 2 * kListDepth + 1;
 
-// A book that a way to search found, and how well it answers: by words the share of the question
-// that it has, by meaning the cosine.
+// A search hit. The score is the query coverage plus title and author boosts for keyword search,
+// and the cosine similarity for semantic search.
 struct Found {
   std::string id;
   double score = 0;
   bool operator==(const Found&) const = default;
 };
 
-// One ranking of both: the cosine and half the share of the words are added. That is a convex
-// combination of scores (Bruch, Gai, Ingber, ACM TOIS 2023) in which neither needs to be scaled to
-// its list: words that a book has all of decide, and a few common ones hardly move it. A book that
-// meaning did not find counts as near as the last one that it found. Best first, ids break ties.
+// Ranks the union of both lists by cosine similarity plus half the keyword score. This is a convex
+// combination of scores (Bruch, Gai, Ingber, ACM TOIS 2023), not reciprocal rank fusion, and needs
+// no per-list normalization: matching all terms dominates, while matching a few common terms has
+// little effect. A book that is missing from `semantic` gets the similarity of its last entry.
+// Returns book ids, best first, with ties broken by id.
 std::vector<std::string> fuse(std::span<const Found> words, std::span<const Found> meaning);
 
-// `named`, the books that the question names by id or ISBN, before all others.
+// Returns `exact_matches` followed by the ids in `others` that are not among them.
 std::vector<std::string> put_first(std::vector<std::string> named,
                                    const std::vector<std::string>& others);
 
-// What the ways to search found for one question, each best first.
+// The results of each retrieval method for one query, best first.
 struct SearchLists {
-  std::vector<std::string> named;             // by id or ISBN
-  std::vector<Found> words;                   // by keyword search
-  std::optional<std::vector<Found>> meaning;  // by vectors; empty: nobody could say
-  bool meaning_complete = true;               // every book had a vector to compare with
-  bool known = true;                          // some book has a word of the question
+  std::vector<std::string> named;  // By id or ISBN.
+  std::vector<Found> words;
+  std::optional<std::vector<Found>> meaning;  // nullopt if vector search was unavailable.
+  bool meaning_complete = true;  // False while some books have no vector.
+  bool known = true;  // Some query term occurs in the catalogue.
 };
 
-// The answers to a question, best first. Without vectors, or while some books have none, words
-// stand in for them whatever the mode. Some book is always the nearest: what meaning finds is an
-// answer only if it is near enough, so that a question without sense has none.
+// Returns the final ranking for `mode` as book ids, best first. Uses keyword results in every mode
+// if vector search is unavailable or incomplete. Vector search always returns a nearest book, so
+// its hits count only above a similarity threshold; a nonsense query therefore has no results.
 std::vector<std::string> rank_answers(SearchMode mode, SearchLists lists);
 
-// At most `most` books for who got no answer, nearest first: those that meaning found and
-// rank_answers() does not count. None where no word of the question is known.
+// Returns up to `limit` semantic hits, nearest first, to suggest when rank_results() is empty.
+// Applies only the lowest similarity threshold. Returns nothing if no query term is known.
 std::vector<std::string> near_misses(const SearchLists& lists, size_t most);
 
 }  // namespace bookstore::catalogue

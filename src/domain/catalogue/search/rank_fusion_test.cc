@@ -12,7 +12,7 @@ namespace {
 
 using Ids = std::vector<std::string>;
 
-// Some of twelve books, each at most once, best first.
+// Generates a ranking of up to twelve distinct books, best first.
 std::vector<Found> any_list() {
   std::vector<Found> list;
   Ids left = {"b0", "b1", "b2", "b3", "b4", "b5", "b6", "b7", "b8", "b9", "b10", "b11"};
@@ -36,7 +36,7 @@ size_t place(const Ids& ids, const std::string& id) {
   return static_cast<size_t>(std::find(ids.begin(), ids.end(), id) - ids.begin());
 }
 
-RC_GTEST_PROP(Fusion, EveryBookOfAnyListIsThereOnceAndNoOther, ()) {
+RC_GTEST_PROP(Fusion, ReturnsUnionWithoutDuplicates, ()) {
   const auto words = any_list(), meaning = any_list();
   std::set<std::string> expected;
   for (const auto& list : {words, meaning})
@@ -46,13 +46,13 @@ RC_GTEST_PROP(Fusion, EveryBookOfAnyListIsThereOnceAndNoOther, ()) {
   RC_ASSERT(fused.size() == expected.size());
 }
 
-RC_GTEST_PROP(Fusion, OneListKeepsItsOrder, ()) {
+RC_GTEST_PROP(Fusion, SingleListKeepsItsOrder, ()) {
   const auto list = any_list();
   RC_ASSERT(fuse(list, {}) == ids(list));
   RC_ASSERT(fuse({}, list) == ids(list));
 }
 
-RC_GTEST_PROP(Fusion, WhatIsAheadInBothListsIsAheadInTheAnswer, ()) {
+RC_GTEST_PROP(Fusion, PreservesOrderOnWhichBothListsAgree, ()) {
   const auto words = any_list(), meaning = any_list();
   const Ids fused = fuse(words, meaning), by_words = ids(words), by_meaning = ids(meaning);
   for (const std::string& a : fused) {
@@ -63,7 +63,7 @@ RC_GTEST_PROP(Fusion, WhatIsAheadInBothListsIsAheadInTheAnswer, ()) {
   }
 }
 
-RC_GTEST_PROP(Fusion, ABetterScoreNeverMovesABookDown, ()) {
+RC_GTEST_PROP(Fusion, HigherScoreNeverLowersRank, ()) {
   auto words = any_list();
   const auto meaning = any_list();
   RC_PRE(!words.empty());
@@ -73,7 +73,7 @@ RC_GTEST_PROP(Fusion, ABetterScoreNeverMovesABookDown, ()) {
   RC_ASSERT(place(fuse(words, meaning), better.id) <= before);
 }
 
-RC_GTEST_PROP(Fusion, NamedBooksComeFirstAndOnce, ()) {
+RC_GTEST_PROP(Fusion, ExactMatchesComeFirstWithoutDuplicates, ()) {
   const Ids named = ids(any_list()), others = ids(any_list());
   const Ids all = put_first(named, others);
   RC_ASSERT(std::equal(named.begin(), named.end(), all.begin()));
@@ -81,7 +81,7 @@ RC_GTEST_PROP(Fusion, NamedBooksComeFirstAndOnce, ()) {
   for (const std::string& id : others) RC_ASSERT(place(all, id) < all.size());
 }
 
-TEST(Fusion, AllTheWordsOfAQuestionDecideAndACommonOneDoesNot) {
+TEST(Fusion, FullKeywordMatchDominatesAndWeakMatchDoesNot) {
   const std::vector<Found> meaning = {{"hawk", 0.55}, {"bird", 0.45}, {"far", 0.3}};
   EXPECT_EQ(fuse(std::vector<Found>{{"named", 1}}, meaning), (Ids{"named", "hawk", "bird", "far"}));
   EXPECT_EQ(fuse(std::vector<Found>{{"bird", 0.15}, {"title", 0.1}}, meaning),
@@ -89,7 +89,7 @@ TEST(Fusion, AllTheWordsOfAQuestionDecideAndACommonOneDoesNot) {
   EXPECT_TRUE(fuse({}, {}).empty());
 }
 
-TEST(RankedAnswers, WordsStandInForVectorsThatAreNotThere) {
+TEST(RankResults, FallsBackToKeywordResultsWithoutVectors) {
   using Lists = SearchLists;
   using Books = std::vector<Found>;
   for (const SearchMode mode : {SearchMode::kSemantic, SearchMode::kHybrid})
@@ -103,7 +103,7 @@ TEST(RankedAnswers, WordsStandInForVectorsThatAreNotThere) {
   EXPECT_EQ(rank_answers(SearchMode::kKeyword, Lists{{}, {{"a", 1}}, c}), (Ids{"a"}));
 }
 
-TEST(RankedAnswers, ANearestBookThatIsFarAwayIsNoAnswer) {
+TEST(RankResults, DropsSemanticHitsBelowThreshold) {
   const std::vector<Found> near = {{"a", 0.5}, {"b", 0.25}, {"c", 0.1}};
   const std::vector<Found> far = {{"a", 0.25}, {"b", 0.22}, {"c", 0.1}};
   for (const SearchMode mode : {SearchMode::kSemantic, SearchMode::kHybrid}) {
@@ -111,14 +111,14 @@ TEST(RankedAnswers, ANearestBookThatIsFarAwayIsNoAnswer) {
     EXPECT_EQ(rank_answers(mode, {.meaning = far}), Ids());
   }
   EXPECT_EQ(rank_answers(SearchMode::kHybrid, {.words = {{"c", 1}}, .meaning = far}), Ids{"c"})
-      << "words have found it";
+      << "a strong keyword match is kept";
   EXPECT_EQ(rank_answers(SearchMode::kHybrid, {.words = {{"c", 0.3}}, .meaning = far}), Ids())
-      << "but not by one word of three";
+      << "a weak keyword match is dropped";
   EXPECT_EQ(near_misses({.meaning = far}, 5), (Ids{"a", "b"}));
   EXPECT_EQ(near_misses({.meaning = far}, 1), Ids{"a"});
 }
 
-TEST(RankedAnswers, AQuestionThatNoBookHasAWordOfMustBeNearer) {
+TEST(RankResults, QueryWithoutKnownTermsNeedsHigherSimilarity) {
   const std::vector<Found> meaning = {{"a", 0.4}, {"b", 0.3}}, nearer = {{"a", 0.5}, {"b", 0.3}};
   EXPECT_EQ(rank_answers(SearchMode::kHybrid, {.meaning = meaning, .known = false}), Ids());
   EXPECT_EQ(rank_answers(SearchMode::kHybrid, {.meaning = nearer, .known = false}),

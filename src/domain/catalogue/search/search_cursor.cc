@@ -5,7 +5,7 @@
 namespace bookstore::catalogue {
 namespace {
 
-constexpr uint8_t kVersion = 2;  // of the cursor and of the ranking it pages through
+constexpr uint8_t kVersion = 2;  // Version of the cursor format and of the ranking.
 
 uint64_t fingerprint(const BrowseRequest& request) {
   base::ByteWriter writer;

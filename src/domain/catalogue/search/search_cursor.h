@@ -10,20 +10,20 @@
 
 namespace bookstore::catalogue {
 
-// Where a page of a search begins. The answer is computed anew for each page, so pages follow on
-// exactly while the catalogue does not change.
+// The start of a page of search results, encoded in the API's pagination cursor. The ranking is
+// recomputed for each page, so pages are consistent only while the catalogue does not change.
 struct SearchPosition {
-  size_t offset = 0;     // answers before it; 1 … kAnswersMax in a cursor
-  bool semantic = true;  // false: the first page had no vectors, so the next ones use none either
+  size_t offset = 0;  // Results to skip; 1 to kResultsMax in a cursor.
+  bool semantic = true;  // False if the first page, and so every page, is ranked without vectors.
 
   friend bool operator==(const SearchPosition&, const SearchPosition&) = default;
 };
 
-// Letters and digits that name the position and the question, its mode and its filters.
+// Encodes `position` and a hash of the query, mode, filters and sort order as a hex string.
 std::string write_cursor(const SearchPosition& position, const BrowseRequest& request);
 
-// Empty when it is no cursor of ours, or one of another question. Nothing in it is secret and a
-// forged one shows nothing that a search would not.
+// Decodes a cursor. Returns nullopt if it is malformed or belongs to a different search. Cursors
+// are not signed, because a forged one reveals nothing that a search would not.
 std::optional<SearchPosition> read_cursor(std::string_view cursor, const BrowseRequest& request);
 
 }  // namespace bookstore::catalogue

@@ -25,7 +25,7 @@ bool same_question(const BrowseRequest& a, const BrowseRequest& b) {
   return a.question == b.question && a.mode == b.mode && a.filters == b.filters && a.sort == b.sort;
 }
 
-RC_GTEST_PROP(SearchCursor, ComesBackAsItWentForItsOwnQuestionAlone, ()) {
+RC_GTEST_PROP(SearchCursor, RoundTripsOnlyForSameSearch, ()) {
   const BrowseRequest request = any_request(), other = any_request();
   const SearchPosition position{*rc::gen::inRange<size_t>(1, kAnswersMax + 1),
                                 *rc::gen::arbitrary<bool>()};
@@ -35,7 +35,7 @@ RC_GTEST_PROP(SearchCursor, ComesBackAsItWentForItsOwnQuestionAlone, ()) {
   RC_ASSERT(read_cursor(cursor, other).has_value() == same_question(request, other));
 }
 
-RC_GTEST_PROP(SearchCursor, AnythingElseIsNone, (const std::string& text)) {
+RC_GTEST_PROP(SearchCursor, RejectsArbitraryText, (const std::string& text)) {
   RC_ASSERT(!read_cursor(text, any_request()).has_value());
 }
 

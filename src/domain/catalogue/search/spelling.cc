@@ -8,14 +8,14 @@
 namespace bookstore::catalogue {
 namespace {
 
-constexpr size_t kPartMin = 4;  // characters of a word that may be the beginning of another
+constexpr size_t kPartMin = 4;  // Minimum characters of a word within a run-together term.
 
 size_t edits_allowed(size_t characters) {
   if (characters < 4) return 0;
   return characters < 6 ? 1 : characters < 10 ? 2 : 3;
 }
 
-// Optimal string alignment: insertions, deletions, substitutions and swaps of neighbours.
+// Returns the optimal string alignment distance (restricted Damerau-Levenshtein).
 size_t count_edits(std::u32string_view a, std::u32string_view b) {
   std::vector<size_t> before(b.size() + 1), last(b.size() + 1), row(b.size() + 1);
   for (size_t j = 0; j <= b.size(); ++j) last[j] = j;
@@ -33,7 +33,8 @@ size_t count_edits(std::u32string_view a, std::u32string_view b) {
   return last[b.size()];
 }
 
-// Slips spare the first letter, or lose it, double it or swap it with the next: vegan is not began.
+// Returns true if the first letter is correct, missing, preceded by an extra letter or transposed.
+// Typos rarely replace it, so "vegan" is not corrected to "began".
 bool begin_alike(std::u32string_view written, std::u32string_view meant) {
   const auto at = [](const auto& characters, size_t i) {
     return i < characters.size() ? characters[i] : U'\0';
@@ -47,13 +48,14 @@ bool begin_alike(std::u32string_view written, std::u32string_view meant) {
 double spelling_likeness(std::string_view asked, std::string_view word, bool sounds_alike) {
   const auto written = base::utf8::decode(asked), meant = base::utf8::decode(word);
   const auto longer = static_cast<double>(std::max(written.size(), meant.size()));
-  // Two words in one. At the end only where the rest may be a word, too: kalender is not ender.
+  // Handles run-together words. A suffix counts only if the rest is long enough to be a word, so
+  // "kalender" does not match "ender".
   const bool ends_so = asked.ends_with(word) && written.size() >= meant.size() + kPartMin;
   if (meant.size() >= kPartMin && meant.size() < written.size() &&
       2 * meant.size() >= written.size() && (asked.starts_with(word) || ends_so)) {
     return static_cast<double>(meant.size()) / longer;
   }
-  // One digit off is another number, not a slip: 1984 and 1985.
+  // Terms with digits are not corrected: 1984 is not a typo for 1985.
   if (asked.find_first_of("0123456789") != std::string_view::npos) return 0;
   const size_t edits = count_edits(written, meant);
   const size_t allowed = edits_allowed(written.size());

@@ -4,11 +4,13 @@
 
 namespace bookstore::catalogue {
 
-// How likely somebody who wrote `asked` meant `word`, 0..1; 0: another word. Both UTF-8, as
-// catalogue.plain() writes words. One letter in four or five may be wrong, missing, too many or
-// changed places with its neighbour, three at most ("predjudice"); or the word is half of what was
-// written without a blank ("mobydick"). `sounds_alike` allows one letter more: people write
-// names as they hear them.
+// Scores `word` from the vocabulary as a spelling correction of the query term `typed`. Returns a
+// similarity in [0, 1], where 0 means that it is not a plausible correction. Both arguments are
+// UTF-8, normalized by catalogue.plain().
+//
+// Allows about one edit (insertion, deletion, substitution or transposition) per four characters,
+// up to three ("predjudice"), and one more if `sounds_alike`, because names are often spelled
+// phonetically. Also accepts a word that is at least half of a run-together term ("mobydick").
 double spelling_likeness(std::string_view asked, std::string_view word, bool sounds_alike);
 
 }  // namespace bookstore::catalogue

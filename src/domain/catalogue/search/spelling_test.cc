@@ -9,7 +9,7 @@
 namespace bookstore::catalogue {
 namespace {
 
-TEST(Spelling, ASlipOfTheFingersIsSeenThrough) {
+TEST(Spelling, AcceptsCommonTypos) {
   for (const auto& [asked, word] :
        std::initializer_list<std::pair<const char*, const char*>>{{"quijte", "quijote"},
                                                                   {"dostoyevsky", "dostoevsky"},
@@ -20,7 +20,7 @@ TEST(Spelling, ASlipOfTheFingersIsSeenThrough) {
     EXPECT_GT(spelling_likeness(asked, word, false), 0) << asked;
 }
 
-TEST(Spelling, AnotherWordIsNotAMisspeltOne) {
+TEST(Spelling, RejectsDifferentWords) {
   for (const auto& [asked, word] :
        std::initializer_list<std::pair<const char*, const char*>>{{"qzxv", "quiz"},
                                                                   {"cat", "dog"},
@@ -32,19 +32,19 @@ TEST(Spelling, AnotherWordIsNotAMisspeltOne) {
     EXPECT_EQ(spelling_likeness(asked, word, false), 0) << asked;
 }
 
-TEST(Spelling, ANameMayBeWrittenAsItIsHeard) {
+TEST(Spelling, PhoneticMatchAllowsExtraEdit) {
   EXPECT_EQ(spelling_likeness("jeffery", "geoffrey", false), 0);
   EXPECT_GT(spelling_likeness("jeffery", "geoffrey", true), 0);
 }
 
-TEST(Spelling, TheNearerWordIsTheLikelier) {
+TEST(Spelling, CloserWordScoresHigher) {
   EXPECT_GT(spelling_likeness("hights", "heights", false),
             spelling_likeness("hights", "nights", false) - 0.1);
   EXPECT_GT(spelling_likeness("austin", "austen", false),
             spelling_likeness("austin", "justice", true));
 }
 
-RC_GTEST_PROP(Spelling, OneLetterLessIsAlwaysSeenThroughAndTheWordItselfIsCertain, ()) {
+RC_GTEST_PROP(Spelling, IdenticalWordScoresOneAndSingleDeletionMatches, ()) {
   const auto letters = *rc::gen::container<std::string>(*rc::gen::inRange<size_t>(5, 20),
                                                         rc::gen::inRange('a', 'z'));
   RC_ASSERT(spelling_likeness(letters, letters, false) == 1);

@@ -6,16 +6,16 @@
 namespace bookstore::catalogue {
 namespace {
 
-// Of the words that a misspelt one may be, those nearly as like it as the best take part.
+// An expansion is used if its similarity is at least this fraction of the best one.
 constexpr double kAsLike = 0.88;
-// A word that more of all books have tells nothing, and takes long to look up.
+// A term in more than this fraction of all books is not selective and is slow to look up.
 constexpr double kTellsNothing = 0.2;
 
-// What one word of the question became.
+// A query term with its selected expansions and statistics.
 struct Term {
   std::string query;
-  std::vector<std::string> words;  // lexeme, those of `query`
-  int64_t books = 0;               // at most so many have one of its words
+  std::vector<std::string> words;  // The quoted lexemes in `tsquery`.
+  int64_t books = 0;  // Upper bound on the number of matching books.
   double rarity = 0;
   double likeness = 0;
 };
@@ -59,7 +59,8 @@ std::string join(std::span<const Term* const> terms, std::string_view between) {
   return query;
 }
 
-// "('stephen':B | 'steven':B)": one of the words, in the parts of a book that have that weight.
+// Restricts a term to the fields with a tsvector weight label (":A" title, ":B" authors), e.g.
+// "('stephen':B | 'steven':B)".
 std::string weighted(const Term& term, std::string_view weight) {
   std::string query = "(";
   for (const std::string& word : term.words)
@@ -67,7 +68,7 @@ std::string weighted(const Term& term, std::string_view weight) {
   return query + ")";
 }
 
-// Search documents have '@king' where an author's surname is King.
+// Matches the term as a surname. Surnames are indexed with an '@' prefix, e.g. '@king'.
 std::string surname_query(const Term& term) {
   std::string query;
   for (const std::string& word : term.words)
@@ -75,7 +76,7 @@ std::string surname_query(const Term& term) {
   return query;
 }
 
-// The words that count; stop words only if there are no others.
+// Returns the terms that have expansions, without stop words unless there are no other terms.
 std::vector<const QuestionWord*> counting(std::span<const QuestionWord> words) {
   const bool only_stop_words =
       std::all_of(words.begin(), words.end(), [](const QuestionWord& word) { return word.stop; });
@@ -124,7 +125,7 @@ TextMatch plan_text_match(std::span<const QuestionWord> words, int64_t books,
   match.any = join(by_rarity, " | ");
   name_author(match, terms);
   if (terms.size() == 1) {
-    // A stem may be the surname's alone: "shakespear".
+    // Also matches as a surname, because a stem such as "shakespear" may be indexed only as one.
     match.terms[0] += " | " + match.author;
     if (rare.empty()) match.surname = match.author;
   }
@@ -156,7 +157,7 @@ TextMatch plan_second_reading(std::span<const QuestionWord> words,
     terms.push_back(term_of(*word, books));
     whole += terms.back().rarity;
     const auto& other = others[static_cast<size_t>(word - words.data())];
-    // However unlike they are: the other words of the name tell them apart.
+    // Keeps all alternatives regardless of similarity, because the other terms disambiguate them.
     near.push_back(term_of({word->text, false, other}, books, /*as_like=*/0));
   }
   for (size_t wrong = 0; wrong < terms.size(); ++wrong) {

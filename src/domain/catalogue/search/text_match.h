@@ -7,51 +7,59 @@
 
 namespace bookstore::catalogue {
 
-// A word of the catalogue that a word of the question may mean.
+// Query planning for KeywordSearch: turns expanded query terms into PostgreSQL tsquery strings and
+// term weights. Pure functions.
+
+// A vocabulary word that a query term expands to.
 struct Meaning {
-  std::string word;       // itself, one of its stems, or one that is spelt nearly so
-  int64_t books = 0;      // that have it, as of the last import
-  double similarity = 1;  // 0..1; below 1 it is a guess at a misspelling
+  std::string word;  // The term itself, a stem, a completion or a spelling correction.
+  int64_t books = 0;  // Document frequency as of the last import.
+  double similarity = 1;  // In [0, 1]; below 1 for a spelling correction.
 };
 
 struct QuestionWord {
   std::string text;
-  bool stop = false;  // a stop word of the question's language: "the", "und"
+  bool stop = false;  // A stop word in the query's language, e.g. "the" or "und".
   std::vector<Meaning> meanings;
 };
 
-// How the words of a question are looked for, in the terms of PostgreSQL's text search.
+// The plan of a keyword search. All strings are PostgreSQL tsquery expressions.
 struct TextMatch {
-  std::string candidates;          // a tsquery; a book is looked at when it matches. Empty: none is
-  std::vector<std::string> terms;  // a tsquery for each word that counts …
-  std::vector<double> shares;      // … and what share of the question it is: 1 together, at most
-  std::string any;                 // a tsquery of all of them: any may match
-  std::string rarest;              // asked instead when no book has all that `candidates` wants
-  // A tsquery; matches when the question is a name and the book by its bearer: one word that is an
-  // author's surname, or several that are all in the authors' names. Empty: there is no word.
+  std::string candidates;  // Selects the books to score. Empty if there are none.
+  std::vector<std::string> terms;  // One per significant term.
+  std::vector<double> shares;  // Weight of each entry of `term_queries`; a book scores at most 1.
+  std::string any;  // Matches any of the terms.
+  std::string rarest;  // Fallback if `candidates` matches no book.
+  // Matches if the query names the book's author: a single term is a surname, or all terms occur in
+  // the authors' names. Empty if there are no terms.
   std::string author;
-  // Of a surname that is also a common word: asked first, as `candidates` would leave books out.
+  // Set if the query is a surname that is also a common term. It is looked up first, because the
+  // limit on `candidates` could exclude that author's books.
   std::string surname;
 };
 
-// A word's share of the question grows with its rarity (inverse document frequency). A word that no
-// book has is read as the ones that are spelt most alike, and what they lack in likeness nobody
-// gets. Books are looked at when they have one of the rarest words, as many of those as together
-// occur in no more than `candidates_max` books: a common word never brings a book in, but counts
-// where a rare one did. When even the rarest is more common than that, all words must occur but
-// those that one book in five has, if there are others. Stop words are left out unless there is
-// nothing else.
+// Plans the search for `terms` in a catalogue of `books` books.
+//
+// Terms are weighted by inverse document frequency (IDF). The weight of a corrected term is
+// multiplied by its similarity, and the difference is not redistributed. Stop words are dropped
+// unless the query has no other terms.
+//
+// Candidates are the books that contain any of the rarest terms, using as many terms as fit within
+// a total document frequency of `candidates_max`. Common terms thus affect the score but do not add
+// candidates. If even the rarest term exceeds the limit, candidates must contain all terms, except
+// those that occur in more than 20% of the books. The rarest term is always required.
 TextMatch plan_text_match(std::span<const QuestionWord> words, int64_t books,
                           int64_t candidates_max);
 
-// Names and titles that can be read again have two words that count, and this many at most.
+// Maximum number of significant terms in a query that is treated as a possible name or title.
 inline constexpr size_t kNameWordsMax = 5;
+// Returns true if the query has between 2 and kNameTermsMax significant terms.
 bool may_be_name(std::span<const QuestionWord> words);
 
-// How to look again where each word is known, but no book has them all: "steven king", "the old man
-// and the see". One word is taken for another that is spelt or sounds nearly so, `others` of each
-// of `words`, and then all must be in the title or all in the authors' names. No candidates: there
-// is nothing to look for.
+// Plans a second search for a name or title whose terms all exist but match no single book, such as
+// "steven king" or "the old man and the see". One term at a time is replaced by its `alternatives`
+// (one list per term, with similar spelling or sound), and all terms must then occur in the title
+// or all in the authors' names. `candidates` is empty if there is nothing to try.
 TextMatch plan_second_reading(std::span<const QuestionWord> words,
                               std::span<const std::vector<Meaning>> others, int64_t books);
 

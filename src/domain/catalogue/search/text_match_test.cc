@@ -19,7 +19,7 @@ TextMatch plan(const std::vector<QuestionWord>& words) {
   return plan_text_match(words, kBooks, kCandidatesMax);
 }
 
-TEST(TextMatch, RareWordsBringBooksInAndAllWordsAreScored) {
+TEST(TextMatch, RareTermsSelectCandidatesAndAllTermsAreScored) {
   const TextMatch match = plan({word("love", 4'000), word("whale", 20), word("sea", 500)});
   EXPECT_EQ(match.candidates, "('whale') | ('sea')");
   EXPECT_EQ(match.terms, (std::vector<std::string>{"'love'", "'whale'", "'sea'"}));
@@ -27,22 +27,22 @@ TEST(TextMatch, RareWordsBringBooksInAndAllWordsAreScored) {
   EXPECT_GT(match.shares[2], match.shares[0]);
 }
 
-TEST(TextMatch, OfCommonWordsAllMustOccur) {
+TEST(TextMatch, RequiresAllTermsIfAllAreCommon) {
   const TextMatch match = plan({word("love", 1'900), word("in", 7'000), word("war", 1'500)});
-  EXPECT_EQ(match.candidates, "('war') & ('love')") << "but one that most books have";
+  EXPECT_EQ(match.candidates, "('war') & ('love')") << "the very common term is not required";
   EXPECT_EQ(match.any, "('war') | ('love') | ('in')");
   EXPECT_EQ(match.rarest, "('war')");
   EXPECT_EQ(plan({word("in", 7'000)}).candidates, "('in')");
 }
 
-TEST(TextMatch, StopWordsCountOnlyWhenThereIsNothingElse) {
+TEST(TextMatch, KeepsStopWordsOnlyWithoutOtherTerms) {
   EXPECT_EQ(plan({word("the", 9'000, true), word("prince", 7)}).terms,
             std::vector<std::string>{"'prince' | '@prince'"});
   EXPECT_EQ(plan({word("it", 9'000, true)}).terms, std::vector<std::string>{"'it' | '@it'"});
   EXPECT_EQ(plan({}).candidates, "");
 }
 
-TEST(TextMatch, AWordAndItsStemsAreOneTermAndSoAreTheLikeliestGuesses) {
+TEST(TextMatch, CombinesStemsAndBestCorrectionsIntoOneTerm) {
   const TextMatch match =
       plan({{"running", false, {{"running", 5, 1}, {"run", 50, 1}}},
             {"whael", false, {{"whale", 20, 0.5}, {"whales", 10, 0.45}, {"while", 900, 0.3}}}});
@@ -50,7 +50,7 @@ TEST(TextMatch, AWordAndItsStemsAreOneTermAndSoAreTheLikeliestGuesses) {
   EXPECT_EQ(match.candidates, "('whale' | 'whales') | ('running' | 'run')");
 }
 
-TEST(TextMatch, WhatAMisspeltWordLacksInLikenessNobodyGets) {
+TEST(TextMatch, CorrectedTermWeightIsScaledBySimilarity) {
   const TextMatch right = plan({word("whale", 20), word("sea", 20)});
   const TextMatch wrong = plan({{"whael", false, {{"whale", 20, 0.5}}}, word("sea", 20)});
   EXPECT_DOUBLE_EQ(right.shares[0], 0.5);
@@ -58,22 +58,22 @@ TEST(TextMatch, WhatAMisspeltWordLacksInLikenessNobodyGets) {
   EXPECT_DOUBLE_EQ(wrong.shares[1], 0.5);
 }
 
-TEST(TextMatch, QuotesAreWrittenTwice) {
+TEST(TextMatch, EscapesQuotesAndBackslashes) {
   EXPECT_EQ(plan({word("o'brien\\", 1)}).candidates, "('o''brien\\\\') | '@o''brien\\\\'");
 }
 
-TEST(TextMatch, ASurnameIsAskedForItselfWhereManyBooksHaveTheWord) {
+TEST(TextMatch, CommonSurnameGetsSeparateLookup) {
   EXPECT_EQ(plan({word("bishop", 20)}).author, "'@bishop'");
-  EXPECT_EQ(plan({word("bishop", 20)}).surname, "") << "few books: they are all looked at anyway";
+  EXPECT_EQ(plan({word("bishop", 20)}).surname, "") << "all books with a rare term are candidates";
   EXPECT_EQ(plan({word("bishop", 4'000)}).surname, "'@bishop'");
 }
 
-TEST(TextMatch, SeveralWordsAreANameWhereAllAreTheAuthors) {
+TEST(TextMatch, AuthorQueryRequiresAllTermsInAuthorField) {
   EXPECT_EQ(plan({word("elizabeth", 30), word("bishop", 20)}).author,
             "('elizabeth':B) & ('bishop':B)");
 }
 
-TEST(SecondReading, OneWordIsTakenForAnotherAndAllMustStandInTheTitleOrTheName) {
+TEST(SubstitutionMatch, ReplacesOneTermAndRequiresAllInTitleOrAuthors) {
   const std::vector<QuestionWord> asked = {word("sylvia", 9), word("plate", 40)};
   const std::vector<std::vector<Meaning>> others = {{}, {{"plath", 5, 0.8}}};
   const TextMatch match = plan_second_reading(asked, others, kBooks);
@@ -84,7 +84,7 @@ TEST(SecondReading, OneWordIsTakenForAnotherAndAllMustStandInTheTitleOrTheName) 
   EXPECT_DOUBLE_EQ(match.shares[2], 0.8 * match.shares[1]);
 }
 
-TEST(SecondReading, ThereIsNoneOfOneWordOrOfWholeSentencesOrWithoutOtherWords) {
+TEST(SubstitutionMatch, IsEmptyForSingleTermLongQueryOrNoAlternatives) {
   const std::vector<Meaning> other = {{"plath", 5, 0.8}};
   EXPECT_EQ(plan_second_reading({{word("plate", 40)}}, {{other}}, kBooks).candidates, "");
   const std::vector<QuestionWord> sentence(kNameWordsMax + 1, word("plate", 40));
@@ -95,7 +95,7 @@ TEST(SecondReading, ThereIsNoneOfOneWordOrOfWholeSentencesOrWithoutOtherWords) {
             "");
 }
 
-RC_GTEST_PROP(TextMatch, RareWordsNeverBringInMoreBooksThanAllowed, ()) {
+RC_GTEST_PROP(TextMatch, RareTermsNeverExceedCandidateLimit, ()) {
   std::vector<QuestionWord> words;
   const int count = *rc::gen::inRange(1, 8);
   int64_t rarest = kBooks;
@@ -112,7 +112,7 @@ RC_GTEST_PROP(TextMatch, RareWordsNeverBringInMoreBooksThanAllowed, ()) {
     whole += share;
   }
   RC_ASSERT(std::abs(whole - 1) < 1e-9);
-  if (rarest > kCandidatesMax) return;  // then all words must occur
+  if (rarest > kCandidatesMax) return;  // All terms are required in this case.
   int64_t books = 0;
   for (const QuestionWord& each : words)
     if (match.candidates.find("'" + each.text + "'") != std::string::npos)

@@ -9,91 +9,93 @@
 namespace bookstore::catalogue {
 namespace {
 
-// The words of the catalogue that are spelt or sound nearly like one. spelling_likeness() judges
-// them: trigrams find, but "asdf" and "as" have as many in common as "camu" and "camus".
-#define NEAR_WORDS(asked)                                                             \
-  " SELECT w.word, w.books, public.similarity(w.word, " asked                         \
+// Selects the vocabulary words that are similar to `term` by trigrams or Double Metaphone.
+// spelling_similarity() rescores them, because trigram similarity is too coarse: it rates "asdf"
+// and "as" like "camu" and "camus".
+#define NEAR_WORDS(term)                                                             \
+  " SELECT w.word, w.books, public.similarity(w.word, " term                         \
   ") AS similarity, "                                                                 \
-  "  coalesce(w.sound = public.dmetaphone(" asked                                     \
+  "  coalesce(w.sound = public.dmetaphone(" term                                     \
   "), false) AS sounds "                                                              \
   " FROM catalogue.word w "                                                           \
-  " WHERE (w.word OPERATOR(public.%) " asked " OR w.sound = public.dmetaphone(" asked \
+  " WHERE (w.word OPERATOR(public.%) " term " OR w.sound = public.dmetaphone(" term \
   ")) AND w.word !~ '^@' "
 
-// Each word of the question, and the words of the catalogue that are it or one of its stems; only
-// where there is none, those that are spelt nearly so. The last word may be one that somebody is
-// still typing: then it is those that it begins. The question is taken to be in the language
-// that has most of its short words as stop words, English when none has more.
+// Tokenizes the query ($1, at most $3 terms) and expands each term to the vocabulary words that
+// equal it or one of its stems. A term without such a match expands to words with similar spelling;
+// if it is the last term, which may be incomplete, it also expands to words that start with it. The
+// query's language is detected as the one with the most stop words among its short terms, with
+// English winning ties.
 constexpr postgres::Statement kWords{
-    "WITH asked AS MATERIALIZED ("
+    "WITH term AS MATERIALIZED ("
     " SELECT lexeme AS word, positions[1] AS place "
     " FROM unnest(CASE WHEN $1 ~ '[\\u0e00-\\U0003ffff]' THEN catalogue.question_words($1) "
     "  ELSE to_tsvector('pg_catalog.simple', catalogue.plain($1)) END) "
     " ORDER BY place LIMIT $3), "
-    "spoken AS MATERIALIZED ("
+    "detected AS MATERIALIZED ("
     " SELECT catalogue.text_configuration($2) AS wanted, ("
     "  SELECT stems FROM unnest("
     "   '{english,german,french,spanish,italian,portuguese,dutch,swedish,finnish,russian}'"
     "   ::regconfig[], '{english_stem,german_stem,french_stem,spanish_stem,italian_stem,"
     "portuguese_stem,dutch_stem,swedish_stem,finnish_stem,russian_stem}'::regdictionary[]) "
     "   WITH ORDINALITY AS language(stems, dictionary, place) "
-    "  ORDER BY (SELECT count(*) FROM asked a "
+    "  ORDER BY (SELECT count(*) FROM term a "
     "   WHERE length(a.word) < 6 AND ts_lexize(dictionary, a.word) = '{}') DESC, place "
     "  LIMIT 1) AS stems), "
     "stemmed AS MATERIALIZED ("
-    " SELECT a.word, a.place, tsvector_to_array(to_tsvector(s.stems, a.word)) AS spoken, "
+    " SELECT a.word, a.place, tsvector_to_array(to_tsvector(s.stems, a.word)) AS detected, "
     "  tsvector_to_array(to_tsvector('pg_catalog.english', a.word)) "
     "   || tsvector_to_array(to_tsvector(s.wanted, a.word)) AS others "
-    " FROM asked a CROSS JOIN spoken s), "
+    " FROM term a CROSS JOIN detected s), "
     "known AS MATERIALIZED ("
-    " SELECT a.word AS asked, w.word, w.books FROM stemmed a, catalogue.word w "
-    " WHERE w.word COLLATE \"C\" = ANY(a.word || a.spoken || a.others)) "
-    "SELECT a.word AS asked, a.place, cardinality(a.spoken) = 0 AS stop, "
+    " SELECT a.word AS term, w.word, w.books FROM stemmed a, catalogue.word w "
+    " WHERE w.word COLLATE \"C\" = ANY(a.word || a.detected || a.others)) "
+    "SELECT a.word AS term, a.place, cardinality(a.detected) = 0 AS stop, "
     " k.word, k.books, false AS guess, false AS sounds, 1::float8 AS similarity "
-    "FROM stemmed a JOIN known k ON k.asked = a.word "
+    "FROM stemmed a JOIN known k ON k.term = a.word "
     "UNION ALL "
-    "SELECT a.word, a.place, cardinality(a.spoken) = 0, begun.word, begun.books, false, false, 1 "
+    "SELECT a.word, a.place, cardinality(a.detected) = 0, completion.word, completion.books, false, false, 1 "
     "FROM stemmed a CROSS JOIN LATERAL ("
     " SELECT w.word, w.books FROM catalogue.word w "
     " WHERE w.word COLLATE \"C\" > a.word AND w.word COLLATE \"C\" < a.word || chr(1114111) "
-    " ORDER BY w.books DESC, w.word LIMIT 8) begun "
-    "WHERE a.place = (SELECT max(place) FROM asked) AND length(a.word) > 1 "
-    " AND NOT EXISTS (SELECT FROM known k WHERE k.asked = a.word) "
+    " ORDER BY w.books DESC, w.word LIMIT 8) completion "
+    "WHERE a.place = (SELECT max(place) FROM term) AND length(a.word) > 1 "
+    " AND NOT EXISTS (SELECT FROM known k WHERE k.term = a.word) "
     "UNION ALL "
-    "SELECT a.word, a.place, cardinality(a.spoken) = 0, near.word, near.books, true, near.sounds, "
+    "SELECT a.word, a.place, cardinality(a.detected) = 0, near.word, near.books, true, near.sounds, "
     " near.similarity "
-    "FROM stemmed a LEFT JOIN LATERAL (" NEAR_WORDS("a.word") " AND cardinality(a.spoken) > 0 "
+    "FROM stemmed a LEFT JOIN LATERAL (" NEAR_WORDS("a.word") " AND cardinality(a.detected) > 0 "
     " ORDER BY similarity DESC, w.books DESC, w.word LIMIT 8) near ON true "
-    "WHERE NOT EXISTS (SELECT FROM known k WHERE k.asked = a.word) "
+    "WHERE NOT EXISTS (SELECT FROM known k WHERE k.term = a.word) "
     "ORDER BY place, similarity DESC, word"};
 
 constexpr postgres::Statement kBooks{
     "SELECT books FROM catalogue.word WHERE word COLLATE \"C\" = ''"};
 
-constexpr postgres::Statement kPlain{"SELECT catalogue.plain($1) AS question"};
+constexpr postgres::Statement kPlain{"SELECT catalogue.plain($1) AS query_text"};
 
 constexpr postgres::Statement kOthers{
-    "SELECT asked.place, near.word, near.books, near.sounds "
-    "FROM unnest($1::text[]) WITH ORDINALITY AS asked(word, place) "
-    "CROSS JOIN LATERAL (" NEAR_WORDS("asked.word")
+    "SELECT term.place, near.word, near.books, near.sounds "
+    "FROM unnest($1::text[]) WITH ORDINALITY AS term(word, place) "
+    "CROSS JOIN LATERAL (" NEAR_WORDS("term.word")
     " ORDER BY sounds DESC, similarity DESC, w.books DESC, w.word LIMIT 16) near "
-    "ORDER BY asked.place"};
+    "ORDER BY term.place"};
 
 constexpr postgres::Statement kReadForBook{
-    "SELECT pair.asked, pair.meant FROM catalogue.book b, "
-    " unnest($2::text[], $3::text[]) WITH ORDINALITY AS pair(asked, meant, place) "
-    "WHERE b.book_id = $1 AND b.search @@ (quote_literal(pair.meant) || ':AB')::tsquery "
-    " AND NOT b.search @@ (quote_literal(pair.asked) || ':AB')::tsquery ORDER BY pair.place"};
+    "SELECT pair.term, pair.correction FROM catalogue.book b, "
+    " unnest($2::text[], $3::text[]) WITH ORDINALITY AS pair(term, correction, place) "
+    "WHERE b.book_id = $1 AND b.search @@ (quote_literal(pair.correction) || ':AB')::tsquery "
+    " AND NOT b.search @@ (quote_literal(pair.term) || ':AB')::tsquery ORDER BY pair.place"};
 
-constexpr size_t kGuessesMax = 3;  // that a word that no book has stands for
-constexpr size_t kOthersMax = 8;   // that are tried for a word of a name
+constexpr size_t kGuessesMax = 3;  // Corrections kept per unknown term.
+constexpr size_t kOthersMax = 8;  // Alternatives tried per term of a name or title.
 
 Meaning read_guess(const std::string& asked, const postgres::Row& row) {
   const std::string word = row.text("word");
   return {word, row.int64("books"), spelling_likeness(asked, word, row.boolean("sounds"))};
 }
 
-// Those that the word may be a misspelling of, likeliest first.
+// Returns up to `limit` plausible corrections of `typed`, by similarity and then by frequency.
 std::vector<Meaning> likeliest(const std::string& asked, std::vector<Meaning> guesses,
                                size_t most) {
   std::erase_if(guesses,
@@ -105,7 +107,7 @@ std::vector<Meaning> likeliest(const std::string& asked, std::vector<Meaning> gu
   return guesses;
 }
 
-// The question with some of its words replaced, in the form in which words are compared.
+// Returns the normalized query with `corrections` applied, or an empty string if there are none.
 absl::StatusOr<std::string> replace_words(postgres::Connection& connection,
                                           const std::string& question,
                                           const std::map<std::string, std::string>& meant,
@@ -113,7 +115,7 @@ absl::StatusOr<std::string> replace_words(postgres::Connection& connection,
   std::string text;
   if (meant.empty()) return text;
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, connection.query(kPlain, {question}, deadline));
-  const std::string plain = rows[0].text("question");  // one blank between words
+  const std::string plain = rows[0].text("query_text");  // Words are separated by one space.
   for (size_t at = 0; at < plain.size();) {
     const size_t end = std::min(plain.find(' ', at), plain.size());
     const std::string word = plain.substr(at, end - at);
@@ -148,14 +150,15 @@ AskedWords read_asked_words(const std::vector<postgres::Result>& results, size_t
     QuestionWord& word = asked.words.back();
     if (word.meanings.empty())
       word.meanings = likeliest(word.text, std::move(guesses), kGuessesMax);
-    // A word of a book that came after the last refresh of the vocabulary is in no list yet.
+    // Keeps an unknown term, because it may occur in a book added since the last vocabulary
+    // refresh.
     if (word.meanings.empty()) word.meanings.push_back({word.text, 0, 1});
     guesses.clear();
   };
   for (const postgres::Row& row : results[at]) {
-    if (asked.words.empty() || asked.words.back().text != row.text("asked")) {
+    if (asked.words.empty() || asked.words.back().text != row.text("term")) {
       finish_word();
-      asked.words.push_back({row.text("asked"), row.boolean("stop"), {}});
+      asked.words.push_back({row.text("term"), row.boolean("stop"), {}});
     }
     if (row.is_null("word")) continue;
     QuestionWord& word = asked.words.back();
@@ -212,7 +215,7 @@ absl::StatusOr<std::string> read_for_book(postgres::Connection& connection,
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
                              connection.query(kReadForBook, {book_id, texts, meanings}, deadline));
   std::map<std::string, std::string> meant;
-  for (const postgres::Row& row : rows) meant.emplace(row.text("asked"), row.text("meant"));
+  for (const postgres::Row& row : rows) meant.emplace(row.text("term"), row.text("correction"));
   return replace_words(connection, question, meant, deadline);
 }
 

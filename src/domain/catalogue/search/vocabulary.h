@@ -11,35 +11,42 @@
 
 namespace bookstore::catalogue {
 
-// The words of a question, each with the words of the catalogue that it may mean: itself and its
-// stems or, where no book has them, those that are spelt or sound nearly so.
-struct AskedWords {
-  std::vector<QuestionWord> words;  // in the question's order
-  int64_t books = 0;                // of the catalogue, as of the last import
+// Query expansion and spelling correction for KeywordSearch, based on the catalogue's vocabulary
+// (materialized view catalogue.word).
 
-  // Some book has one of them as it is written. Letters without sense have none.
+// The terms of a query. Each has at least one expansion: itself and its stems or, if those are not
+// in the vocabulary, prefix completions (last term only) or words with similar spelling or sound.
+struct AskedWords {
+  std::vector<QuestionWord> words;  // In query order.
+  int64_t books = 0;  // Size of the catalogue as of the last import.
+
+  // Returns true if some term is a stop word or occurs in a book without spelling correction.
+  // Returns false for gibberish.
   bool known() const;
 };
 
-// Asks for the words in the caller's batch; read_asked_words() reads the results from the index
-// returned on. `language` is a code, or empty.
+// Adds the statements that tokenize and expand `query` to `batch`, and returns the index of their
+// first result. `language` is a language code, or empty for English. Uses at most `terms_max`
+// terms.
 size_t add_asked_words(postgres::Batch& batch, const std::string& question,
                        const std::string& language, size_t words_max);
+// Parses the results of add_query_expansion(). `at` is the index that it returned.
 AskedWords read_asked_words(const std::vector<postgres::Result>& results, size_t at);
 
-// For each of the words what it may be a misspelling of although books have it; likeliest first.
+// Returns, for each term, the vocabulary words with similar spelling or sound, best first. Includes
+// terms that are in the vocabulary themselves.
 absl::StatusOr<std::vector<std::vector<Meaning>>> other_meanings(
     postgres::Connection& connection, const std::vector<QuestionWord>& words,
     base::Deadline deadline);
 
-// How the question reads with the likeliest guesses in it, in small letters without accents. Empty:
-// nothing was guessed.
+// Returns `query` with each misspelled term replaced by its best correction, in lower case without
+// accents. Returns an empty string if no term was corrected.
 absl::StatusOr<std::string> read_with_guesses(postgres::Connection& connection,
                                               const std::string& question,
                                               const std::vector<QuestionWord>& words,
                                               base::Deadline deadline);
-// The same with those of the other meanings that the title or the authors of a book have instead of
-// the words themselves.
+// Like apply_corrections(), but replaces a term with the first of its `alternatives` that occurs in
+// the title or authors of `book_id`, provided that the term itself does not occur there.
 absl::StatusOr<std::string> read_for_book(postgres::Connection& connection,
                                           const std::string& question,
                                           const std::vector<QuestionWord>& words,

@@ -17,15 +17,15 @@ constexpr size_t kDigitsMin = 12;
 constexpr size_t kDigitsMax = 19;
 constexpr size_t kPhoneDigitsMax = 15;  // E.164
 
-// Any number from 56 to 69 may be a Maestro card of 12 digits, and so may half the world's phone
-// numbers. Of short numbers we believe only the prefixes that cards are known to have (Wikipedia,
-// "Payment card number").
+// A 12-digit Maestro number may start with 56 to 69, as do many phone numbers. Short numbers
+// therefore count as cards only if they have a known card prefix (Wikipedia, "Payment card
+// number").
 constexpr size_t kShortDigitsMax = 13;
 constexpr auto kMaestroPrefixes = std::to_array<std::string_view>(
     {"5018", "5020", "5038", "5893", "6304", "6759", "6761", "6762", "6763"});
 
-// Also of UnionPay a check digit is asked: without one every sixteenth order number would be a
-// card.
+// Requires a valid check digit even for UnionPay. Otherwise one order number in sixteen would
+// match.
 bool looks_like_a_card(std::string_view digits) {
   if (digits.size() < kDigitsMin || digits.size() > kDigitsMax) return false;
   const auto* range = transaction_verification::find_iin_range(digits);
@@ -36,19 +36,19 @@ bool looks_like_a_card(std::string_view digits) {
              kMaestroPrefixes.end();
 }
 
-// Digits with nothing but blanks, hyphens and full stops between them.
+// A sequence of digits separated only by spaces, hyphens and full stops.
 struct Run {
   std::string digits;
-  std::vector<size_t> groups;  // where each begins
-  bool phone = false;          // a plus stands before it
+  std::vector<size_t> groups;  // Offset in `digits` of each group.
+  bool phone = false;  // Preceded by a plus sign.
 };
 
 bool is_card_number(const Run& run) {
   if (run.digits.size() < kDigitsMin) return false;
   if (run.phone && run.digits.size() <= kPhoneDigitsMax) return false;
   if (looks_like_a_card(run.digits)) return true;
-  // A house number may stand before the card, its expiry date after it. Cards are written in groups
-  // of four digits or more, but for the last one.
+  // Try each range of groups, because a house number may precede the card number and an expiry date
+  // may follow it. Every group of a card number except the last has at least four digits.
   const std::string_view digits = run.digits;
   const auto end_of = [&](size_t group) {
     return group + 1 < run.groups.size() ? run.groups[group + 1] : digits.size();

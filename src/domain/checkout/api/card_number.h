@@ -4,12 +4,13 @@
 
 namespace bookstore::checkout {
 
-// `digits` are nobody's card: a wrong digit or two that were swapped. (UnionPay has cards without a
-// check digit; of those we cannot tell.)
+// Returns true if `digits` fails the Luhn check, which indicates a wrong or transposed digit.
+// Always false for brands that issue cards without a check digit (UnionPay).
 bool mistyped_card_number(std::string_view digits);
 
-// True when a card number is somewhere in the text, in the groups and digits that people write.
-// Phone and order numbers pass but for a few that look like a card in everything.
+// Returns true if `text` contains a card number, allowing for common separators and non-ASCII
+// digits. Used to keep card numbers out of stored fields. A few phone and order numbers that match
+// a card's prefix, length and check digit are false positives.
 bool holds_card_number(std::string_view text);
 
 }  // namespace bookstore::checkout

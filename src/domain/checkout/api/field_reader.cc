@@ -11,14 +11,15 @@
 namespace bookstore::checkout {
 namespace {
 
-constexpr size_t kErrorsMax = 50;  // a body of 64 KiB can be wrong in thousands of places
+constexpr size_t kErrorsMax = 50;  // A 64 KiB body could otherwise yield thousands of errors.
 
 bool has_control_character(std::string_view text) {
   return std::any_of(text.begin(), text.end(),
                      [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7f; });
 }
 
-// A name that can be repeated in an answer: no one puts a card number there by mistake.
+// Returns true if `name` is safe to echo in a response. It has no digits, so it cannot be a card
+// number.
 bool plain_name(std::string_view name) {
   return !name.empty() && name.size() <= 32 && std::all_of(name.begin(), name.end(), [](char c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_';
@@ -36,7 +37,7 @@ std::optional<int64_t> number_in(std::string_view text) {
   return number;
 }
 
-// 178 and 178.0 are one number in JSON; -1: none, or below 0.
+// Returns the integer value (178 and 178.0 are equal in JSON), or -1 if `value` is not an integer.
 int64_t whole_number(const json::Value& value) {
   if (!value.is_number()) return -1;
   boost::json::error_code inexact;
@@ -58,7 +59,7 @@ const json::Value* ObjectReader::given(std::string_view name) {
 
 const json::Value* ObjectReader::needed(std::string_view name) {
   const json::Value* value = given(name);
-  if (value == nullptr) refuse(name, "required", "This field is needed.");
+  if (value == nullptr) refuse(name, "required", "This field is required.");
   return value;
 }
 
@@ -81,7 +82,7 @@ std::string ObjectReader::optional_code(std::string_view name, size_t characters
 std::string ObjectReader::required(std::string_view name, Kind kind, size_t characters_max) {
   const size_t errors = errors_.size();
   std::string text = cleaned(name, needed(name), kind, characters_max);
-  if (text.empty() && errors_.size() == errors) refuse(name, "required", "This field is needed.");
+  if (text.empty() && errors_.size() == errors) refuse(name, "required", "This field is required.");
   return text;
 }
 
@@ -95,11 +96,11 @@ std::string ObjectReader::cleaned(std::string_view name, const json::Value* valu
   } else if (const auto number = whole_number(*value); kind == Kind::kCode && number >= 0) {
     text = std::to_string(number);
   } else {
-    refuse(name, "wrong_type", "A string is needed.");
+    refuse(name, "wrong_type", "Must be a string.");
     return "";
   }
   if (base::utf8::count(text) > characters_max) {
-    refuse(name, "too_long", "At most " + std::to_string(characters_max) + " characters.");
+    refuse(name, "too_long", "Must be at most " + std::to_string(characters_max) + " characters.");
   } else if (has_control_character(text)) {
     refuse(name, "invalid", "Control characters are not allowed.");
   } else if (kind == Kind::kText && holds_card_number(text)) {
@@ -123,13 +124,13 @@ int64_t ObjectReader::integer(std::string_view name, int64_t min, int64_t max) {
     if (inexact) read.reset();
   }
   if (!read) {
-    refuse(name, "wrong_type", "A whole number is needed.");
+    refuse(name, "wrong_type", "Must be a whole number.");
     return 0;
   }
   const int64_t number = *read;
   if (number < min || number > max) {
     refuse(name, "out_of_range",
-           "From " + std::to_string(min) + " to " + std::to_string(max) + ".");
+           "Must be between " + std::to_string(min) + " and " + std::to_string(max) + ".");
     return 0;
   }
   return number;
@@ -147,7 +148,7 @@ std::optional<ObjectReader> ObjectReader::object_of(std::string_view name,
                                                     const json::Value* value) {
   if (value == nullptr) return std::nullopt;
   if (!value->is_object()) {
-    refuse(name, "wrong_type", "An object is needed.");
+    refuse(name, "wrong_type", "Must be an object.");
     return std::nullopt;
   }
   return std::optional<ObjectReader>(std::in_place, value->get_object(),
@@ -158,16 +159,16 @@ const json::Array* ObjectReader::array(std::string_view name, size_t size_min, s
   const json::Value* value = needed(name);
   if (value == nullptr) return nullptr;
   if (!value->is_array()) {
-    refuse(name, "wrong_type", "An array is needed.");
+    refuse(name, "wrong_type", "Must be an array.");
     return nullptr;
   }
   const json::Array& array = value->get_array();
   if (array.size() < size_min) {
-    refuse(name, "too_few", "At least " + std::to_string(size_min) + ".");
+    refuse(name, "too_few", "The minimum number of items is " + std::to_string(size_min) + ".");
     return nullptr;
   }
   if (array.size() > size_max) {
-    refuse(name, "too_many", "At most " + std::to_string(size_max) + ".");
+    refuse(name, "too_many", "The maximum number of items is " + std::to_string(size_max) + ".");
     return nullptr;
   }
   return &array;
@@ -177,7 +178,7 @@ std::optional<ObjectReader> ObjectReader::element(std::string_view array, size_t
                                                   const json::Value& value) {
   std::string pointer = pointer_ + "/" + std::string(array) + "/" + std::to_string(index);
   if (!value.is_object()) {
-    note(std::move(pointer), "wrong_type", "An object is needed.");
+    note(std::move(pointer), "wrong_type", "Must be an object.");
     return std::nullopt;
   }
   return std::optional<ObjectReader>(std::in_place, value.get_object(), std::move(pointer),
@@ -185,7 +186,7 @@ std::optional<ObjectReader> ObjectReader::element(std::string_view array, size_t
 }
 
 void ObjectReader::refuse_card_number(std::string_view name) {
-  refuse(name, "card_number", "A card number does not belong here.");
+  refuse(name, "card_number", "Do not enter a card number in this field.");
 }
 
 void ObjectReader::refuse(std::string_view name, std::string code, std::string detail) {
@@ -205,7 +206,7 @@ void ObjectReader::refuse_unknown() {
     const std::string_view name = member.key();
     if (asked_.contains(name)) continue;
     note(plain_name(name) ? pointer_ + "/" + std::string(name) : pointer_, "unknown_field",
-         "There is no such field.");
+         "Unknown field.");
   }
 }
 

@@ -11,44 +11,50 @@
 
 namespace bookstore::checkout {
 
-// Reads one JSON object member by member and notes what is wrong with each, so that a client hears
-// of every error at once. A member that is wrong reads as empty or zero. Values are never noted:
-// one of them is a card number. Text comes as base/text/clean_text.h cleans it; lengths are counted
-// after that, in characters, as JSON Schema does. Front ends send null or "" for a field that was
-// left empty, and numbers as text or text as numbers: what can be meant in one way only is taken.
+// Reads the fields of one JSON object for parse_request(), collecting errors (at most 50) so that
+// the client receives them all at once. An invalid field reads as empty or zero. Errors never
+// include a field's value, which could be a card number.
+//
+// Text is normalised by base/text/clean_text.h. Lengths are then counted in characters, as in JSON
+// Schema. Unambiguous variations are accepted: null or "" for an absent field, numbers as strings,
+// and codes as numbers. Not thread-safe.
 class ObjectReader {
  public:
-  // Both outlive the reader.
+  // `pointer` is the JSON Pointer of `object`. `object` and `errors` must outlive the reader.
   ObjectReader(const json::Object& object, std::string pointer, std::vector<FieldError>& errors);
 
-  // For what people read; the optional ones are empty when they are missing. A card number is
-  // refused: what was typed into the wrong field would be kept there in clear, for years.
+  // Read free text. The optional variant returns "" if the field is absent. Text that contains a
+  // card number is rejected, because it would be stored unencrypted for years.
   std::string text(std::string_view name, size_t characters_max);
   std::string optional_text(std::string_view name, size_t characters_max);
-  // For what machines compare. A number is taken for its digits.
+  // Read an identifier or code. A JSON number is converted to its digits.
   std::string code(std::string_view name, size_t characters_max);
   std::string optional_code(std::string_view name, size_t characters_max);
   int64_t integer(std::string_view name, int64_t min, int64_t max);
-  // Nothing when it is missing or no object.
+  // Return a reader for a nested object, or nullopt if the field is absent or not an object.
   std::optional<ObjectReader> object(std::string_view name);
   std::optional<ObjectReader> optional_object(std::string_view name);
+  // Returns null if the field is absent, is not an array or has a size outside the bounds.
   const json::Array* array(std::string_view name, size_t size_min, size_t size_max);
+  // Returns a reader for `value`, the element at `index` of `array`, or nullopt if it is not an
+  // object.
   std::optional<ObjectReader> element(std::string_view array, size_t index,
                                       const json::Value& value);
 
+  // Records an error for the field `name`.
   void refuse(std::string_view name, std::string code, std::string detail);
   void refuse_card_number(std::string_view name);
-  // Nothing is filled in: a form's part that its shopper did not use.
+  // Returns true if every field other than `except` is empty, as in an unused section of a form.
   bool blank(std::string_view but_for = "") const;
-  // Last: every member that was not asked for.
+  // Records an error for each field that has not been read. Call this last.
   void refuse_unknown();
 
  private:
   enum class Kind { kText, kCode };
 
-  // Null when nothing was filled in: no such member, null or "".
+  // Returns the field's value, or null if it is absent, null or "".
   const json::Value* given(std::string_view name);
-  // The same, and notes `required`.
+  // Like find(), but records a `required` error if there is no value.
   const json::Value* needed(std::string_view name);
   std::string cleaned(std::string_view name, const json::Value* value, Kind kind,
                       size_t characters_max);

@@ -7,17 +7,19 @@
 
 namespace bookstore::checkout {
 
-// Every problem that a checkout can answer, one row a code: what openapi.json lists.
+// Status, title and retry behaviour of one problem code that a checkout can return. The codes match
+// those in openapi.json.
 struct ProblemKind {
   std::string_view code;
   int status;
   std::string_view title;
-  bool retryable;                   // the same request, with the same key, may succeed
-  base::DurationMs retry_after_ms;  // 0: none is named
+  bool retryable;  // The same request with the same key may succeed later.
+  base::DurationMs retry_after_ms;  // 0: no Retry-After header.
 };
 
-// The row of `code`; an unknown code is our own bug (CHECKed).
+// Returns the entry for `code`. CHECK-fails if the code is unknown.
 const ProblemKind& problem_kind(std::string_view code);
+// Returns all entries.
 std::span<const ProblemKind> problem_kinds();
 
 }  // namespace bookstore::checkout

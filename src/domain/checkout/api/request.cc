@@ -17,11 +17,11 @@ constexpr size_t kBookIdMax = 64;
 constexpr size_t kTextMax = 200;
 constexpr size_t kEmailMax = 254;
 constexpr size_t kPostalCodeMax = 16;
-constexpr size_t kCardNumberMax = 32;  // with blanks between the groups
+constexpr size_t kCardNumberMax = 32;  // Includes separators between digit groups.
 constexpr size_t kCvcMax = 4;
-constexpr size_t kMemberNamesMax = 512;  // of the canonical body, where a client left them out
+constexpr size_t kMemberNamesMax = 512;  // Room for fields that only the canonical body has.
 
-// Codes of countries and currencies: `size` letters, in capitals whatever was typed.
+// Reads a country or currency code of exactly `size` letters and converts it to upper case.
 std::string read_letters(ObjectReader& reader, std::string_view name, size_t size,
                          std::string detail) {
   std::string letters = reader.code(name, kTextMax);
@@ -38,7 +38,7 @@ Item read_item(ObjectReader item) {
   Item read;
   read.book_id = item.code("book_id", kBookIdMax);
   if (!read.book_id.empty() && !base::valid_book_id(read.book_id)) {
-    item.refuse("book_id", "invalid", "A book id has letters, digits, '_', '.' and '-' only.");
+    item.refuse("book_id", "invalid", "A book ID may contain only letters, digits, '_', '.' and '-'.");
   }
   read.quantity = static_cast<uint32_t>(item.integer("quantity", 1, kQuantityMax));
   item.refuse_unknown();
@@ -56,11 +56,12 @@ std::vector<Item> read_items(ObjectReader& body) {
   return items;
 }
 
-// In small letters: phones begin every word with a capital, and no provider tells two mailboxes
-// apart by them.
+// Reads the e-mail address in lower case. Phones capitalise words automatically, and providers
+// treat mailbox names as case-insensitive.
 std::string read_email(ObjectReader& customer) {
   std::string email = customer.code("email", kEmailMax);
-  // A line end in what was pasted. Elsewhere a blank is a mistake that only its writer can mend.
+  // A space next to the @ comes from a line break in pasted text. Other spaces cannot be corrected
+  // safely.
   absl::StrReplaceAll({{" @", "@"}, {"@ ", "@"}}, &email);
   absl::AsciiStrToLower(&email);
   if (!holds_card_number(email)) return email;
@@ -79,7 +80,7 @@ orders::Customer read_customer(ObjectReader& body) {
   return read;
 }
 
-// Which of these a country needs is verification's to say.
+// The verification service checks which of the optional fields a country requires.
 orders::Address read_address(ObjectReader& address) {
   orders::Address read;
   read.line1 = address.text("line1", kTextMax);
@@ -92,8 +93,8 @@ orders::Address read_address(ObjectReader& address) {
     address.refuse_card_number("postal_code");
     json::wipe(read.postal_code);
   }
-  read.country = read_letters(address, "country", 2, "Two letters of ISO 3166-1, such as DE.");
-  // As people and old forms write them.
+  read.country = read_letters(address, "country", 2, "Must be a two-letter ISO 3166-1 code, such as DE.");
+  // Accept common non-ISO codes.
   if (read.country == "UK") read.country = "GB";
   if (read.country == "EL") read.country = "GR";
   return read;
@@ -107,12 +108,12 @@ orders::Address read_billing_address(ObjectReader& body) {
   return read;
 }
 
-// Nothing when the parcel goes to the customer at the billing address, also where a page says so in
-// full or sends its second form empty.
+// Returns nullopt if the order ships to the billing address, including when the client repeats that
+// address or sends an empty one.
 std::optional<orders::ShippingAddress> read_shipping_address(ObjectReader& body,
                                                              const CheckoutRequest& request) {
   auto address = body.optional_object("shipping_address");
-  // A form that nobody touched may have a country chosen.
+  // An untouched form may still have a preselected country.
   if (!address || address->blank("country")) return std::nullopt;
   orders::ShippingAddress read;
   read.name = address->optional_text("name", kTextMax);
@@ -123,11 +124,11 @@ std::optional<orders::ShippingAddress> read_shipping_address(ObjectReader& body,
   return read == own ? std::nullopt : std::optional(std::move(read));
 }
 
-// "30" and 30 are what stands on the card.
+// Accepts a two-digit year, as printed on the card.
 uint32_t read_expiry_year(ObjectReader& card) {
   const int64_t year = card.integer("expiry_year", 0, 2099);
   if (year < 100) return static_cast<uint32_t>(2000 + year);
-  if (year < 2000) card.refuse("expiry_year", "out_of_range", "Two or four digits, such as 2030.");
+  if (year < 2000) card.refuse("expiry_year", "out_of_range", "Enter a two- or four-digit year, such as 2030.");
   return static_cast<uint32_t>(year);
 }
 
@@ -146,10 +147,10 @@ Card read_card(ObjectReader& body) {
   Card read;
   auto card = body.object("card");
   if (!card) return read;
-  read.number = read_digits(*card, "number", kCardNumberMax, "A card number has digits only.");
+  read.number = read_digits(*card, "number", kCardNumberMax, "The card number must contain only digits.");
   read.expiry_month = static_cast<uint32_t>(card->integer("expiry_month", 1, 12));
   read.expiry_year = read_expiry_year(*card);
-  read.cvc = read_digits(*card, "cvc", kCvcMax, "A security code has digits only.");
+  read.cvc = read_digits(*card, "cvc", kCvcMax, "The security code must contain only digits.");
   read.holder_name = card->optional_text("name", kTextMax);
   card->refuse_unknown();
   return read;
@@ -160,7 +161,7 @@ orders::ShippingClass read_shipping_class(ObjectReader& body) {
   absl::AsciiStrToLower(&text);
   const auto shipping_class = orders::shipping_class_from_text(text);
   if (!shipping_class && !text.empty()) {
-    body.refuse("shipping_class", "not_allowed", "One of express, standard, economy.");
+    body.refuse("shipping_class", "not_allowed", "Must be express, standard or economy.");
   }
   return shipping_class.value_or(orders::ShippingClass::kStandard);
 }
@@ -169,7 +170,7 @@ std::optional<base::Money> read_expected_total(ObjectReader& body) {
   auto total = body.optional_object("expected_total");
   if (!total) return std::nullopt;
   base::Money read;
-  read.currency = read_letters(*total, "currency", 3, "Three letters of ISO 4217, such as EUR.");
+  read.currency = read_letters(*total, "currency", 3, "Must be a three-letter ISO 4217 code, such as EUR.");
   read.minor = total->integer("minor", 0, int64_t{1} << 53);
   total->refuse_unknown();
   return read;
@@ -185,9 +186,9 @@ json::Object address_json(const orders::Address& address, const json::Object& wi
                       within.storage());
 }
 
-// Everything that a repeat must match; the security code may differ, because it is never kept. Made
-// in the memory of the document, `form`, which is overwritten when it is freed. `size_hint`: a
-// string that grows would leave the card number behind.
+// Serialises every field that a retry must match. The security code is excluded because it is never
+// stored. `form` uses the parsed document's memory, which is wiped when freed. `size_hint` prevents
+// a reallocation, which would leave a copy of the card number in freed memory.
 std::string canonical_body(const CheckoutRequest& request, json::Object form, size_t size_hint) {
   json::Array items(form.storage());
   for (const Item& item : request.items) {
@@ -218,7 +219,7 @@ std::variant<CheckoutRequest, BadRequest> parse_request(std::string_view body) {
   auto document = json::parse(body);
   if (!document.ok()) return BadRequest{400, std::string(document.status().message()), {}};
   if (!document->is_object()) {
-    return BadRequest{422, "", {{"", "wrong_type", "An object is needed."}}};
+    return BadRequest{422, "", {{"", "wrong_type", "Must be an object."}}};
   }
   std::vector<FieldError> errors;
   ObjectReader reader(document->get_object(), "", errors);

@@ -14,51 +14,53 @@
 
 namespace bookstore::checkout {
 
-// What the card checks and the vault need. Lives in memory only, for one request.
+// Card details for verification and tokenisation. Kept only in memory, for the duration of one
+// request.
 struct Card {
-  std::string number;  // digits; spaces and hyphens are removed by the parser
+  std::string number;  // Digits only; the parser removes separators.
   uint32_t expiry_month = 0;
   uint32_t expiry_year = 0;
   std::string cvc;
   std::string holder_name;
 };
 
-inline constexpr uint32_t kQuantityMax = 99;  // copies of one book in an order
+inline constexpr uint32_t kQuantityMax = 99;  // Maximum copies of one book per order.
 
 struct Item {
   std::string book_id;
   uint32_t quantity = 0;
 };
 
-// The body of POST /v1/checkout, in form: what is true of it is judged later.
+// The parsed body of POST /v1/checkout. It is well formed, but its content has not been verified
+// yet.
 struct CheckoutRequest {
-  std::vector<Item> items;  // as sent; lines of one book are merged when priced
+  std::vector<Item> items;  // As sent. Pricing merges items of the same book.
   orders::Customer customer;
   orders::Address billing_address;
-  std::optional<orders::ShippingAddress> shipping_address;  // of a gift; else the billing address
+  std::optional<orders::ShippingAddress> shipping_address;  // Empty: ship to the billing address.
   Card card;
   orders::ShippingClass shipping_class = orders::ShippingClass::kStandard;
   std::optional<base::Money> expected_total;
-  // All of the above but card.cvc, in canonical form: what a repeat of the key must match, however
-  // it was typed. It holds the card number: only its HMAC leaves the process.
+  // Canonical JSON of all fields above except card.cvc. A retry with the same key must match it. It
+  // contains the card number, so only its HMAC may leave the process.
   std::string canonical_body;
 };
 
-// One wrong field; never carries its value.
+// An error in one field. Never includes the field's value.
 using FieldError = json::ProblemError;
 
-// Why a body is no checkout: 400 when it is not JSON, 422 when fields are wrong (all of them).
+// A parse failure: 400 if the body is not JSON, or 422 with the list of invalid fields.
 struct BadRequest {
   int status = 400;
   std::string detail;
   std::vector<FieldError> errors;
 };
 
-// Cleans what was typed (field_reader.h), fills in what was left out, and checks the form: limits
-// (100 lines, quantity 1–99, lengths), unknown members refused.
+// Parses a checkout body. Normalises text (field_reader.h), applies defaults, enforces limits (100
+// items, quantity 1–99, field lengths) and rejects unknown fields.
 std::variant<CheckoutRequest, BadRequest> parse_request(std::string_view body);
 
-// The exact answer of a checkout, also the one that is replayed.
+// The HTTP response of a checkout, original or replayed.
 struct Answer {
   int status = 0;
   std::vector<std::pair<std::string, std::string>> headers;  // Content-Type, Location, …

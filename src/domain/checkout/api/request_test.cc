@@ -40,7 +40,7 @@ BadRequest refused(const std::string& body) {
   return std::get<BadRequest>(parsed);
 }
 
-// "/items/0/quantity out_of_range", one per wrong field.
+// Returns one entry per invalid field, e.g. "/items/0/quantity out_of_range".
 std::vector<std::string> wrong(const json::Value& body) {
   const BadRequest bad = refused(json::write(body));
   EXPECT_EQ(bad.status, 422);
@@ -49,7 +49,7 @@ std::vector<std::string> wrong(const json::Value& body) {
   return errors;
 }
 
-TEST(CheckoutRequest, AGoodBodyIsRead) {
+TEST(CheckoutRequest, ParsesValidBody) {
   const CheckoutRequest request = accepted(good());
   ASSERT_EQ(request.items.size(), 2u);
   EXPECT_EQ(request.items[0].book_id, "bk_0001");
@@ -63,7 +63,7 @@ TEST(CheckoutRequest, AGoodBodyIsRead) {
   EXPECT_EQ(request.expected_total, (base::Money{"EUR", 2599}));
 }
 
-TEST(CheckoutRequest, EveryWrongFieldIsNamedAtOnce) {
+TEST(CheckoutRequest, ReportsAllInvalidFields) {
   json::Value body = good();
   json::Object& object = body.as_object();
   object["items"].as_array()[1].as_object()["quantity"] = 100;
@@ -79,18 +79,18 @@ TEST(CheckoutRequest, EveryWrongFieldIsNamedAtOnce) {
                                        "/shipping_class not_allowed", "/total unknown_field"));
 }
 
-TEST(CheckoutRequest, APriceFromTheClientIsAnUnknownField) {
+TEST(CheckoutRequest, RejectsClientPriceAsUnknownField) {
   json::Value body = good();
   body.as_object()["items"].as_array()[0].as_object()["price"] = 1;
   EXPECT_THAT(wrong(body), ElementsAre("/items/0/price unknown_field"));
 }
 
-TEST(CheckoutRequest, AnEmptyObjectMissesEveryRequiredField) {
+TEST(CheckoutRequest, EmptyObjectReportsAllRequiredFields) {
   EXPECT_THAT(wrong(json::Object()), ElementsAre("/items required", "/customer required",
                                                  "/billing_address required", "/card required"));
 }
 
-// The good body with one member replaced or added: "/items/0/quantity".
+// Returns the valid body with `value` set at `pointer`, e.g. "/items/0/quantity".
 json::Value with(std::string_view pointer, const json::Value& value) {
   json::Value body = good();
   json::Value* place = &body;
@@ -105,7 +105,7 @@ json::Value with(std::string_view pointer, const json::Value& value) {
   return body;
 }
 
-TEST(CheckoutRequest, WhatWasTypedIsWhatWasMeant) {
+TEST(CheckoutRequest, NormalisesWhitespaceCaseAndDigits) {
   json::Value body = good();
   json::Object& customer = body.as_object()["customer"].as_object();
   customer["name"] = " Ada\u00a0Lovelace\t";
@@ -132,7 +132,7 @@ TEST(CheckoutRequest, WhatWasTypedIsWhatWasMeant) {
   EXPECT_EQ(request.expected_total, (base::Money{"EUR", 2599}));
 }
 
-TEST(CheckoutRequest, WhatIsEmptyMayBeLeftOutNullOrBlank) {
+TEST(CheckoutRequest, OptionalFieldsMayBeAbsentNullOrBlank) {
   for (const json::Value& nothing : {json::Value(nullptr), json::Value(""), json::Value(" ")}) {
     json::Value body = good();
     json::Object& address = body.as_object()["billing_address"].as_object();
@@ -140,7 +140,7 @@ TEST(CheckoutRequest, WhatIsEmptyMayBeLeftOutNullOrBlank) {
     body.as_object()["card"].as_object()["name"] = nothing;
     body.as_object()["shipping_class"] = nothing;
     EXPECT_EQ(accepted(body).shipping_class, orders::ShippingClass::kStandard);
-    EXPECT_EQ(accepted(body).billing_address.city, "") << "verification knows who needs one";
+    EXPECT_EQ(accepted(body).billing_address.city, "") << "verification decides if a city is required";
   }
   json::Value body = good();
   for (const char* name : {"shipping_class", "expected_total"}) body.as_object().erase(name);
@@ -153,8 +153,8 @@ TEST(CheckoutRequest, WhatIsEmptyMayBeLeftOutNullOrBlank) {
   EXPECT_THAT(wrong(with("/card", "")), ElementsAre("/card required"));
 }
 
-// What forms, spreadsheets and parseInt make of a number.
-TEST(CheckoutRequest, NumbersAndTheirTextAreOne) {
+// Forms, spreadsheets and parseInt convert between numbers and strings.
+TEST(CheckoutRequest, AcceptsNumbersAndNumericStrings) {
   for (const json::Value& year :
        {json::Value(30), json::Value("30"), json::Value("2030"), json::Value(" 2030 ")}) {
     EXPECT_EQ(accepted(with("/card/expiry_year", year)).card.expiry_year, 2030u);
@@ -172,7 +172,7 @@ TEST(CheckoutRequest, NumbersAndTheirTextAreOne) {
               ElementsAre("/card/expiry_month wrong_type"));
 }
 
-TEST(CheckoutRequest, WhatMeansNothingStaysWrong) {
+TEST(CheckoutRequest, RejectsValuesOfWrongType) {
   json::Value body = good();
   json::Object& object = body.as_object();
   object["items"].as_array()[0].as_object()["quantity"] = "two";
@@ -191,7 +191,7 @@ TEST(CheckoutRequest, WhatMeansNothingStaysWrong) {
   EXPECT_THAT(wrong(json::Array()), ElementsAre(" wrong_type"));
 }
 
-TEST(CheckoutRequest, ACardNumberIsRefusedWhereItWouldBeKept) {
+TEST(CheckoutRequest, RejectsCardNumberInStoredFields) {
   const json::Value number = "4012 8888 8888 1881";
   for (const char* pointer :
        {"/customer/name", "/customer/email", "/billing_address/line1", "/billing_address/line2",
@@ -210,7 +210,7 @@ json::Object gift() {
           {"country", "pt"}};
 }
 
-TEST(CheckoutRequest, AGiftGoesToSomebodyElse) {
+TEST(CheckoutRequest, ParsesSeparateShippingAddress) {
   const auto shipping = accepted(with("/shipping_address", gift())).shipping_address;
   ASSERT_TRUE(shipping);
   EXPECT_EQ(shipping->name, "Rosa Lind");
@@ -227,8 +227,8 @@ TEST(CheckoutRequest, AGiftGoesToSomebodyElse) {
                           "/shipping_address/floor unknown_field"));
 }
 
-// Pages send their second form empty, or the billing address again.
-TEST(CheckoutRequest, NoOtherShippingAddressIsNone) {
+// Clients may send an empty shipping form or repeat the billing address.
+TEST(CheckoutRequest, IgnoresEmptyOrDuplicateShippingAddress) {
   const std::string canonical = accepted(good()).canonical_body;
   const json::Value same = good().at("billing_address");
   for (const json::Value& none :
@@ -241,7 +241,7 @@ TEST(CheckoutRequest, NoOtherShippingAddressIsNone) {
   }
 }
 
-TEST(CheckoutRequest, OneTo100LinesOf1To99) {
+TEST(CheckoutRequest, EnforcesItemCountAndQuantityLimits) {
   const auto with_lines = [](int lines, int quantity) {
     json::Value body = good();
     json::Array items;
@@ -257,7 +257,7 @@ TEST(CheckoutRequest, OneTo100LinesOf1To99) {
   EXPECT_THAT(wrong(with_lines(1, 0)), ElementsAre("/items/0/quantity out_of_range"));
 }
 
-TEST(CheckoutRequest, LengthsCountCharactersAndControlCharactersAreRefused) {
+TEST(CheckoutRequest, CountsLengthInCharactersAndRejectsControlCharacters) {
   json::Value body = good();
   std::string name;
   for (int i = 0; i < 200; ++i) name += "é";
@@ -269,14 +269,14 @@ TEST(CheckoutRequest, LengthsCountCharactersAndControlCharactersAreRefused) {
   EXPECT_THAT(wrong(body), ElementsAre("/customer/name invalid"));
 }
 
-TEST(CheckoutRequest, WhatIsNotJsonIs400) {
+TEST(CheckoutRequest, InvalidJsonReturns400) {
   for (const char* body : {"", "{", "{\"items\":1,\"items\":2}", "[1] 2"}) {
     EXPECT_EQ(refused(body).status, 400) << body;
   }
   EXPECT_EQ(refused("{\"a\":" + std::string(70'000, ' ') + "1}").status, 400);
 }
 
-TEST(CheckoutRequest, NoAnswerRepeatsAValueOrAStrangeName) {
+TEST(CheckoutRequest, ErrorsDoNotEchoValuesOrUnusualFieldNames) {
   json::Value body = good();
   body.as_object()["card"].as_object()["number"] = "4242424242424242!";
   body.as_object()["4242424242424242"] = "x";
@@ -286,13 +286,13 @@ TEST(CheckoutRequest, NoAnswerRepeatsAValueOrAStrangeName) {
   EXPECT_THAT(wrong(body), ElementsAre("/card/number not_digits", " unknown_field"));
 }
 
-TEST(CheckoutRequest, ErrorsAreBounded) {
+TEST(CheckoutRequest, LimitsNumberOfErrors) {
   json::Value body = good();
   for (int i = 0; i < 500; ++i) body.as_object()["x" + std::to_string(i)] = i;
   EXPECT_EQ(refused(json::write(body)).errors.size(), 50u);
 }
 
-TEST(CanonicalBody, IgnoresOrderBlanksAndTheSecurityCode) {
+TEST(CanonicalBody, IgnoresFieldOrderWhitespaceAndCvc) {
   json::Value body = good();
   const std::string canonical = accepted(body).canonical_body;
   EXPECT_THAT(canonical, Not(HasSubstr("cvc")));
@@ -303,7 +303,7 @@ TEST(CanonicalBody, IgnoresOrderBlanksAndTheSecurityCode) {
   EXPECT_EQ(accepted(body).canonical_body, canonical);
 }
 
-TEST(CanonicalBody, IsOneHoweverThePurchaseWasTyped) {
+TEST(CanonicalBody, IsEqualForEquivalentInput) {
   json::Value body = good();
   body.as_object()["shipping_class"] = "standard";
   const std::string canonical = accepted(body).canonical_body;
@@ -316,8 +316,8 @@ TEST(CanonicalBody, IsOneHoweverThePurchaseWasTyped) {
   EXPECT_EQ(accepted(body).canonical_body, canonical);
 }
 
-// A string that grows leaves the card number where it was.
-TEST(CanonicalBody, HasRoomFromTheBeginning) {
+// A reallocation would leave a copy of the card number in freed memory.
+TEST(CanonicalBody, ReservesCapacityUpFront) {
   json::Value body = good();
   for (const char* name : {"shipping_class", "expected_total"}) body.as_object().erase(name);
   body.as_object()["card"].as_object().erase("name");
@@ -327,7 +327,7 @@ TEST(CanonicalBody, HasRoomFromTheBeginning) {
   EXPECT_LE(canonical.size(), sent.size() + 512);
 }
 
-TEST(CanonicalBody, TellsAnyOtherDifference) {
+TEST(CanonicalBody, DiffersWhenAnyOtherFieldDiffers) {
   const std::string canonical = accepted(good()).canonical_body;
   const auto changed = [](auto change) {
     json::Value body = good();
@@ -343,7 +343,7 @@ TEST(CanonicalBody, TellsAnyOtherDifference) {
             canonical);
 }
 
-// Every path into the good body that leads to a value.
+// Collects the path of every object member in `value`, recursively.
 void collect_paths(const json::Value& value, std::vector<std::string> path,
                    std::vector<std::vector<std::string>>& paths) {
   if (!path.empty()) paths.push_back(path);
@@ -356,7 +356,7 @@ void collect_paths(const json::Value& value, std::vector<std::string> path,
   }
 }
 
-TEST(CheckoutRequest, AnyFieldReplacedByAnythingIsReadOrNamed) {
+TEST(CheckoutRequest, ArbitraryFieldValueIsAcceptedOrReportedAtItsPointer) {
   std::vector<std::vector<std::string>> paths;
   collect_paths(good(), {}, paths);
   const json::Array strange = {nullptr,

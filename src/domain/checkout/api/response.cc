@@ -8,7 +8,7 @@
 namespace bookstore::checkout {
 namespace {
 
-// Most orders are executed within it; a client that waits with `Prefer: wait` need not guess.
+// Most orders finish within this time. A client can use `Prefer: wait` instead of polling.
 constexpr int64_t kRetryAfterMs = 1'000;
 
 json::Object money(const base::Money& money) {
@@ -18,7 +18,7 @@ json::Object money(const base::Money& money) {
   return object;
 }
 
-// The two axes beside the order's own state: where the money is and where the books are.
+// The payment and fulfillment statuses are both derived from the order state.
 std::string_view payment_status(orders::State state) {
   switch (state) {
     case orders::State::kReceived:
@@ -181,7 +181,7 @@ Answer stored_answer(int status, std::string body, const base::OrderId& order_id
 Answer with_customer_token(Answer answer, std::string_view customer_token) {
   const bool has_order = answer.status == 202 || answer.status == 200;
   if (!has_order || customer_token.empty()) return answer;
-  BOOKSTORE_CHECK(answer.body.ends_with('}'), "an order is not a JSON object");
+  BOOKSTORE_CHECK(answer.body.ends_with('}'), "order response body is not a JSON object");
   answer.body.pop_back();
   answer.body += ",\"customer_token\":" + json::write(json::Value(customer_token)) + "}";
   return answer;

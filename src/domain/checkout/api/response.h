@@ -10,27 +10,29 @@
 #include "json/problem.h"
 #include "orders/order.h"
 
-// What the API says, as bytes: built in one place, so that the answer of a checkout, its replay and
-// a later GET show an order in the same form.
+// Builds the HTTP responses for orders and problems. Checkout, replay and GET all use these
+// functions, so they show an order in the same format.
 namespace bookstore::checkout {
 
 using json::Problem;
-// A row of problems.h; with an order id the answer names where that order is.
+// Builds the problem for a code from problems.h. If `order_id` is not empty, the problem links to
+// that order.
 Problem make_problem(std::string_view code, const std::string& order_id, std::string trace_id);
+// Renders `problem`, with Location and Retry-After headers where they apply.
 Answer problem_answer(const Problem& problem);
 
-// The order as GET /v1/orders/{id} and the 202 show it.
+// Returns the order's JSON, as used by GET /v1/orders/{id} and the 202 response.
 std::string order_body(const orders::Order& order);
-// "\"7\"" of revision 7.
+// Returns the revision in double quotes.
 std::string order_etag(int64_t revision);
 std::string order_path(const base::OrderId& order_id);
 
-// 202 with Location, ETag and Retry-After.
+// Returns a 202 response with Location, ETag and Retry-After headers.
 Answer order_answer(const orders::Order& order);
-// The answer that was stored with the order: the same bytes, the headers made again from them.
+// Rebuilds a stored response. The body is unchanged and the headers are derived from it.
 Answer stored_answer(int status, std::string body, const base::OrderId& order_id);
-// The same with `customer_token` as the last member of a 202's body; any other answer is left as it
-// is. The token is no part of what is stored: it is made again, from the order's row, for a replay.
+// Appends `customer_token` to the body of a 200 or 202 response. Other responses are returned
+// unchanged. The token is never stored: a replay issues it again from the order's row.
 Answer with_customer_token(Answer answer, std::string_view customer_token);
 
 }  // namespace bookstore::checkout

@@ -34,7 +34,7 @@ orders::Order an_order() {
   return order;
 }
 
-TEST(OrderBody, ShowsAnOrder) {
+TEST(OrderBody, RendersAllFields) {
   EXPECT_EQ(order_body(an_order()),
             R"({"id":"ord_01J0000000000000000000000A","version":3,"status":"accepted",)"
             R"("created_at":"2026-09-21T14:13:20.000Z","updated_at":"2026-09-21T14:13:20.250Z",)"
@@ -51,7 +51,7 @@ TEST(OrderBody, ShowsAnOrder) {
             R"("links":{"self":"/v1/orders/ord_01J0000000000000000000000A"}})");
 }
 
-TEST(OrderBody, EveryStateHasItsTwoAxes) {
+TEST(OrderBody, DerivesPaymentAndFulfillmentStatusFromState) {
   const auto axes = [](orders::State state) {
     orders::Order order = an_order();
     order.state = state;
@@ -70,7 +70,7 @@ TEST(OrderBody, EveryStateHasItsTwoAxes) {
   EXPECT_EQ(axes(orders::State::kCanceled), "not_charged canceled");
 }
 
-TEST(OrderBody, ShowsTheReasonAndTheStoredSuggestions) {
+TEST(OrderBody, IncludesReasonAndStoredSuggestions) {
   orders::Order order = an_order();
   order.state = orders::State::kFailed;
   order.reason = "insufficient_stock";
@@ -82,7 +82,7 @@ TEST(OrderBody, ShowsTheReasonAndTheStoredSuggestions) {
   EXPECT_THAT(body, HasSubstr(R"("vector_clock":{})"));
 }
 
-TEST(OrderAnswer, SaysWhereTheOrderIsAndWhenToAsk) {
+TEST(OrderResponse, HasLocationETagAndRetryAfter) {
   const Answer answer = order_answer(an_order());
   EXPECT_EQ(answer.status, 202);
   EXPECT_THAT(answer.headers,
@@ -91,7 +91,7 @@ TEST(OrderAnswer, SaysWhereTheOrderIsAndWhenToAsk) {
                             Pair("Content-Type", "application/json")}));
 }
 
-TEST(StoredAnswer, IsTheAnswerThatWasGiven) {
+TEST(StoredResponse, EqualsOriginalResponse) {
   const orders::Order order = an_order();
   const Answer given = order_answer(order);
   const Answer again = stored_answer(given.status, given.body, order.id);
@@ -99,17 +99,17 @@ TEST(StoredAnswer, IsTheAnswerThatWasGiven) {
   EXPECT_EQ(again.headers, given.headers);
 }
 
-TEST(StoredAnswer, AStoredRefusalHasNoLocation) {
+TEST(StoredResponse, ProblemHasNoLocation) {
   const Answer answer = stored_answer(422, "{}", an_order().id);
   EXPECT_THAT(answer.headers, Contains(Pair("Content-Type", "application/problem+json")));
   EXPECT_THAT(answer.headers, Not(Contains(Pair("Location", ::testing::_))));
 }
 
-TEST(ProblemAnswer, NamesFieldsOrderAndWhenToComeBack) {
+TEST(ProblemResponse, IncludesFieldErrorsOrderAndRetryAfter) {
   Problem problem;
   problem.status = 503;
   problem.code = "outcome_unknown";
-  problem.title = "Whether the order was accepted is not known yet";
+  problem.title = "It is not yet known whether the order was accepted";
   problem.instance = "/v1/orders/ord_1";
   problem.order_id = "ord_1";
   problem.errors = {{"/card/number", "luhn_failed", ""}};
@@ -122,7 +122,7 @@ TEST(ProblemAnswer, NamesFieldsOrderAndWhenToComeBack) {
                             Pair("Location", "/v1/orders/ord_1"), Pair("Retry-After", "2")}));
   EXPECT_EQ(answer.body,
             R"({"type":"/problems/outcome-unknown",)"
-            R"("title":"Whether the order was accepted is not known yet","status":503,)"
+            R"("title":"It is not yet known whether the order was accepted","status":503,)"
             R"("code":"outcome_unknown","instance":"/v1/orders/ord_1","order_id":"ord_1",)"
             R"("errors":[{"pointer":"/card/number","code":"luhn_failed"}],"retryable":true,)"
             R"("retry_after_ms":1001})");

@@ -5,7 +5,8 @@
 
 namespace bookstore::checkout {
 
-// A suggestion as the API shows it, in a checkout's answer and in every list.
+// Converts a suggestion to its API JSON. Used in checkout responses and in all recommendation
+// lists.
 json::Object suggestion_json(const contracts::suggestions::Suggestion& suggestion);
 
 }  // namespace bookstore::checkout

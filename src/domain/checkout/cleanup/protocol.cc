@@ -36,7 +36,7 @@ bool CleanUpOrder::is_final() const {
 }
 
 bool CleanUpOrder::needs_clear(size_t target) const {
-  // Where nothing was, the Seal has left a tombstone.
+  // A target without state needs no Clear, because the Seal left a tombstone there.
   return is_final() && cleared_[target] != Clear::kGone && sealed_[target] != Seal::kGone;
 }
 

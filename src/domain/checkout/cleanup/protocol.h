@@ -9,40 +9,43 @@
 
 namespace bookstore::checkout {
 
-// The clean-up of one order, at the instances of the checkers that were given it (its targets):
-// seal them all, join what they answer, make that durable, clear them all (docs/adr/0023). A value
-// without I/O; whoever drives it stores final_clock() before the first Clear.
+// State machine that removes one order's state from the checker instances that received it, called
+// targets (docs/adr/0023). It seals every target, merges their vector clocks into a final clock,
+// and then clears every target. Does no I/O: the caller (CleanupWorker) must make final_clock()
+// durable before the first Clear. Not thread-safe.
 class CleanUpOrder {
  public:
   enum class Seal : uint8_t {
-    kNoAnswer,  // not asked yet, or nobody knows: ask again
-    kLater,     // work runs there, or there is no room: ask again
+    kNoAnswer,  // Not sent yet, or the call failed. Retry.
+    kLater,  // The target is still working on the order or is at capacity. Retry.
     kSealed,
-    kGone,  // nothing is there, and nothing will be
+    kGone,  // The target has no state for the order and will not accept any.
   };
   enum class Clear : uint8_t { kNoAnswer, kLater, kGone, kConflict };
 
-  // `host` is ours in the clocks, `known` the outcome's clock. A non-empty `final_clock` was made
-  // durable by an earlier claim, which is continued.
+  // `host` is this worker's name in vector clocks and `outcome_clock` is the clock stored with the
+  // outcome. A non-empty `final_clock` was stored by an earlier claim, and the protocol resumes at
+  // the Clear phase.
   CleanUpOrder(std::string host, const causality::VectorClock& known, size_t targets,
                const causality::VectorClock& final_clock);
 
   bool needs_seal(size_t target) const;
-  // Ticks; what the Seal carries.
+  // Records a send event and returns the clock to put in the Seal.
   causality::VectorClock send_seal();
   void on_seal(size_t target, Seal answer, const causality::VectorClock& clock);
-  // Every target has sealed or has nothing.
+  // Returns true once every target is sealed or has no state for the order.
   bool is_final() const;
-  // The join of all that happened; nothing of the order ticks after it.
+  // The merge of all clocks. Once is_final(), no checker adds events for the order.
   const causality::VectorClock& final_clock() const { return final_; }
 
   bool needs_clear(size_t target) const;
   void on_clear(size_t target, Clear answer);
   bool is_cleared() const;
-  // Something happened that the final clock does not know: it is void, and all is sealed again.
+  // Returns true if a target has an event that the final clock does not cover. The final clock is
+  // then invalid and all targets must be sealed again.
   bool has_conflict() const;
 
-  // Our own events since the last call.
+  // Returns this worker's encoded events since the last call.
   std::string take_events() { return history_.take(); }
   const std::string& host() const { return history_.host(); }
 

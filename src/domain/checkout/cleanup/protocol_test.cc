@@ -15,7 +15,7 @@ VectorClock clock_of(std::string_view host, uint64_t count) {
   return clock;
 }
 
-TEST(CleanUpOrder, IsFinalWhenEveryTargetHasSealedOrHasNothing) {
+TEST(CleanupProtocol, IsFinalWhenEveryTargetIsSealedOrAbsent) {
   CleanUpOrder order("orchestrator-1#c1", clock_of("orchestrator-1", 9), 3, {});
   for (size_t target = 0; target < 3; ++target) EXPECT_TRUE(order.needs_seal(target));
   const VectorClock sent = order.send_seal();
@@ -30,14 +30,14 @@ TEST(CleanUpOrder, IsFinalWhenEveryTargetHasSealedOrHasNothing) {
   EXPECT_EQ(order.final_clock().at("verification"), 8u);
   EXPECT_EQ(order.final_clock().at("suggestions"), 6u);
   EXPECT_EQ(order.final_clock().at("orchestrator-1"), 9u);
-  EXPECT_FALSE(order.needs_clear(1)) << "its tombstone is there";
+  EXPECT_FALSE(order.needs_clear(1)) << "the Seal left a tombstone";
   order.on_clear(0, Clear::kGone);
   EXPECT_FALSE(order.is_cleared());
   order.on_clear(2, Clear::kGone);
   EXPECT_TRUE(order.is_cleared());
 }
 
-TEST(CleanUpOrder, WhoeverResumesClearsWithTheStoredClock) {
+TEST(CleanupProtocol, ResumesAtClearWithStoredFinalClock) {
   const VectorClock final_clock = clock_of("fraud", 6);
   CleanUpOrder order("orchestrator-2#c2", {}, 2, final_clock);
   EXPECT_TRUE(order.is_final());
@@ -47,7 +47,7 @@ TEST(CleanUpOrder, WhoeverResumesClearsWithTheStoredClock) {
   EXPECT_TRUE(order.take_events().empty());
 }
 
-TEST(CleanUpOrder, AConflictIsNoEnd) {
+TEST(CleanupProtocol, ConflictLeavesOrderUncleared) {
   CleanUpOrder order("orchestrator-1#c1", {}, 1, clock_of("fraud", 2));
   order.on_clear(0, Clear::kConflict);
   EXPECT_TRUE(order.has_conflict());

@@ -9,21 +9,23 @@
 
 namespace bookstore::checkout {
 
-// Tells the thread that cleans up of outcomes that have just become durable. Any thread.
+// Wakes the CleanupWorker when a checkout's outcome has become durable. Thread-safe.
 class OutcomeSignal {
  public:
+  // Signals one new outcome.
   void add() {
     const std::lock_guard lock(mutex_);
     ++outcomes_;
     changed_.notify_all();
   }
+  // Makes current and future calls of wait() return false.
   void stop() {
     const std::lock_guard lock(mutex_);
     stopping_ = true;
     changed_.notify_all();
   }
-  // Until there is an outcome, at most `wait_ms`; then until there are `enough`, at most
-  // `linger_ms`. False: stopped.
+  // Waits up to `wait_ms` for an outcome, then up to `linger_ms` for `batch_size` outcomes. Returns
+  // false if stopped.
   bool wait(base::DurationMs wait_ms, base::DurationMs linger_ms, size_t enough) {
     using std::chrono::milliseconds;
     std::unique_lock lock(mutex_);
@@ -37,7 +39,7 @@ class OutcomeSignal {
   }
 
  private:
-  std::mutex mutex_;  // guards what follows
+  std::mutex mutex_;  // Guards the members below.
   std::condition_variable changed_;
   size_t outcomes_ = 0;
   bool stopping_ = false;

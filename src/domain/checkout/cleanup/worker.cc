@@ -29,12 +29,12 @@ using telemetry::Level;
 
 constexpr size_t kBatchMax = 32;
 constexpr base::DurationMs kCallMs = 1'000;
-// Longer than all calls and commits of one list.
+// Longer than all calls and commits of one batch.
 constexpr base::DurationMs kLeaseMs = 15'000;
 constexpr base::Backoff kCleanUpBackoff{.initial_ms = 100, .max_ms = 5'000};
-// What is left unanswered is asked again within the claim so often, then with the next one.
+// Polling interval for orders that this process was not notified of.
 constexpr base::DurationMs kSweepMs = 1'000;
-// So many tries take a minute (again_ms): nobody should have to wait for a checker that long.
+// This many tries take about a minute (retry_delay_ms). A longer delay is logged as a warning.
 constexpr int kBehindTries = 17;
 
 VectorClock clock_of(const std::string& bytes) {
@@ -65,13 +65,13 @@ CleanUpOrder::Clear answer_of(wire::ClearOutcome outcome) {
   }
 }
 
-// An instance of a checker, and the orders that it is asked about in one list.
+// A checker instance that may hold state for an order.
 struct Target {
   rpc::Client* service = nullptr;
   std::string address;
 };
 
-// One list of claims on its way.
+// Runs the cleanup protocol for one batch of claimed orders.
 class Round {
  public:
   Round(Shared& shared, std::vector<CleanUpClaim> claims)
@@ -84,7 +84,8 @@ class Round {
     }
   }
 
-  // When the orders that are not done are due again; nothing when all are.
+  // Returns the delay until the first unfinished order is due again, or nullopt if all are
+  // finished.
   std::optional<base::DurationMs> run() {
     seal();
     if (!write_sealed()) return kLeaseMs;
@@ -95,8 +96,9 @@ class Round {
  private:
   using Groups = std::map<std::pair<rpc::Client*, std::string>, std::vector<size_t>>;
 
-  // The instances that the row names; without a list (the checks never ended) all there are. One
-  // that is not there any more took its memory with it.
+  // Returns the instances listed in the row, or all instances if the list is empty because the
+  // checks never finished. An instance that is no longer configured is skipped, since its state was
+  // only in memory.
   std::vector<Target> targets_of(const CleanUpClaim& claim) const {
     std::vector<Target> targets;
     const Runner::Services& services = shared_.services;
@@ -133,17 +135,17 @@ class Round {
     return groups;
   }
 
-  // One call per instance, all at once.
+  // Sends one call per instance, in parallel, and waits for all of them.
   template <class M, class Fill, class Read>
   void call_all(const M& method, const Groups& groups, Fill fill, Read read) {
     std::vector<absl::StatusOr<typename M::Reply>> replies(groups.size(),
-                                                           absl::UnknownError("not asked"));
+                                                           absl::UnknownError("call not completed"));
     std::latch ended(static_cast<ptrdiff_t>(groups.size()));
     size_t at = 0;
     for (const auto& [instance, members] : groups) {
       typename M::Request request;
       for (const size_t order : members) fill(order, *request.add_orders());
-      // The lists carry each order's clock themselves.
+      // The call has no vector clock of its own; each entry carries its order's clock.
       instance.first->call(method, request,
                            {.deadline = base::Deadline::after(shared_.services.clock, kCallMs),
                             .idempotent = true,
@@ -184,7 +186,7 @@ class Round {
           const auto clock = VectorClock::decode(answer.clock());
           const auto events = causality::decode_events(answer.host(), answer.events());
           const auto verdict = answer_of(answer.outcome());
-          if (!clock || !events) return;  // not readable: no answer
+          if (!clock || !events) return;  // Treat a malformed entry as no response.
           orders_[order].on_seal(target, verdict, *clock);
           if (verdict != CleanUpOrder::Seal::kSealed) return;
           histories_.push_back({claims_[order].order_id.value, claims_[order].checked_attempt,
@@ -192,8 +194,8 @@ class Round {
         });
   }
 
-  // Final clocks and events are durable before the first Clear. False: nobody knows whether they
-  // are, or the claims were somebody else's by then.
+  // Makes the final clocks and events durable, which must happen before the first Clear. Returns
+  // false if the write failed or another worker has taken over one of the claims.
   bool write_sealed() {
     std::vector<CleanUpStep> steps;
     for (size_t i = 0; i < orders_.size(); ++i) {
@@ -242,7 +244,7 @@ class Round {
       }
       const base::DurationMs wait_ms = again_ms(claims_[i]);
       due_ms = std::min(due_ms.value_or(wait_ms), wait_ms);
-      if (!orders_[i].is_final()) continue;  // written before
+      if (!orders_[i].is_final()) continue;  // Already written by write_sealed().
       if (orders_[i].has_conflict()) ++shared_.counters.clean_up_conflicts;
       again.push_back(
           {claims_[i].order_id, claims_[i].tries,
@@ -279,7 +281,7 @@ class Round {
       }
     }
     if (behind == 0) return;
-    telemetry::Throttle("clean_up_behind", "", 60'000)
+    telemetry::Throttle("cleanup_delayed", "", 60'000)
         .log(Level::kWarning, {{"orders", std::to_string(behind)}, {"checker", checker}});
   }
 
@@ -290,19 +292,19 @@ class Round {
     return base::Deadline::after(shared_.services.clock, kDatabaseMs);
   }
   static void log_failure(const absl::Status& status) {
-    telemetry::Throttle("clean_up_not_written", "", 60'000)
+    telemetry::Throttle("cleanup_write_failed", "", 60'000)
         .log(Level::kWarning, {{"error", base::describe(status)}});
   }
 
   Shared& shared_;
   const std::vector<CleanUpClaim> claims_;
-  std::vector<std::vector<Target>> targets_;  // of each claim
+  std::vector<std::vector<Target>> targets_;  // Indexed like claims_.
   std::vector<CleanUpOrder> orders_;
   std::vector<HistoryRow> histories_;
 };
 
 postgres::OutageLog& clean_up_outages() {
-  static auto& log = *new postgres::OutageLog("clean_up_not_claimed", "clean_up_goes_on");
+  static auto& log = *new postgres::OutageLog("cleanup_claim_failed", "cleanup_resumed");
   return log;
 }
 

@@ -6,14 +6,16 @@
 
 namespace bookstore::checkout {
 
-// Cleans up at the checkers after the orders whose outcome is durable (docs/adr/0023). One thread,
-// which may block; it works on lists of orders: one call per service and list, and three commits.
-// Woken by the outcomes of this process, and once a second for what others left behind. Every
-// orchestrator has one: a row's lease says whose an order is.
+// Background thread that removes an order's state from the checkers once its outcome is durable
+// (docs/adr/0023). It works in batches, with one call per instance and phase, and three commits per
+// batch. It wakes on this process's outcomes, and once a second to pick up orders left by other
+// processes. Every orchestrator runs one; a lease on each row assigns the order to one worker.
 class CleanUp {
  public:
+  // Starts the thread. `context` must outlive the worker.
   explicit CleanUp(Shared& shared);
-  // Ends after the list at hand; the rest is anybody's when its leases are over.
+  // Stops the thread once it has finished the batches that are due. Other workers claim the
+  // remaining orders when their leases expire.
   ~CleanUp();
   CleanUp(const CleanUp&) = delete;
   CleanUp& operator=(const CleanUp&) = delete;

@@ -18,7 +18,7 @@ std::string lower(std::string_view text) {
   return result;
 }
 
-// Two texts as one message that no other two make.
+// Encodes two strings unambiguously, with length prefixes.
 std::string pair(std::string_view first, std::string_view second) {
   base::ByteWriter writer;
   writer.string(first);

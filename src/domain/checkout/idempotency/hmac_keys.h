@@ -9,19 +9,23 @@
 
 namespace bookstore::checkout {
 
-// The HMACs of a checkout, each under a key of its own derived from the platform's. 32 bytes each.
+// Computes the HMAC-SHA256 values (32 bytes each) that a checkout stores or sends in place of
+// sensitive data. Each purpose has its own key, derived from the platform key. Thread-safe.
 class Keys {
  public:
   explicit Keys(const crypto::Secret& platform_key);
 
-  // Of a shopper: the e-mail, without regard to ASCII case.
+  // Identifies a shopper by e-mail address, ignoring ASCII case.
   std::string customer(std::string_view email) const;
-  // An Idempotency-Key as the database knows it. The e-mail finds the records of earlier versions.
+  // Returns the stored form of an Idempotency-Key. `email` is only used to find records written by
+  // earlier versions.
   orders::Key idempotency(std::string_view key, std::string_view email) const;
+  // Identifies a request body, to detect reuse of a key for a different request.
   std::string fingerprint(std::string_view canonical_body) const;
-  // Of a card number, for fraud's counters.
+  // Identifies a card number in the fraud counters.
   std::string card(std::string_view number) const;
-  // One try of a shopper, for fraud's counters: after `refusals` verdicts under the key.
+  // Identifies one purchase attempt in the fraud counters. `rejections` is the number of earlier
+  // business rejections under the key.
   std::string intent(std::string_view key, int32_t refusals) const;
 
  private:

@@ -1,4 +1,5 @@
-// What an Idempotency-Key does in whole checkouts: it protects a purchase, not a refusal.
+// End-to-end tests of the Idempotency-Key. A key prevents a duplicate purchase but can be reused
+// after a rejection.
 #include <chrono>
 #include <condition_variable>
 #include <latch>
@@ -11,7 +12,7 @@
 namespace bookstore::checkout {
 namespace {
 
-TEST_F(RunnerTest, TheSameKeyReplaysTheSameBytes) {
+TEST_F(RunnerTest, SameKeyReplaysIdenticalResponse) {
   const Answer first = checkout();
   ASSERT_EQ(first.status, 202);
   const Answer second = checkout();
@@ -24,11 +25,11 @@ TEST_F(RunnerTest, TheSameKeyReplaysTheSameBytes) {
   EXPECT_EQ(count("orders.orders"), 1);
 }
 
-TEST_F(RunnerTest, AKeyThatBoughtSomethingNeverBuysAgainWhateverTheFormSays) {
+TEST_F(RunnerTest, KeyOfSuccessfulOrderCannotCreateAnother) {
   const Answer first = checkout();
   ASSERT_EQ(first.status, 202);
   const Answer reused = checkout(cart(3));
-  EXPECT_EQ(reused.status, 409) << "its executor has not told yet";
+  EXPECT_EQ(reused.status, 409) << "the order is still submitting";
   sql("UPDATE orders.orders SET state = 'completed', completed_transaction = 1");
   CheckoutRequest corrected = cart();
   corrected.customer.email = "ada@exampel.org";
@@ -40,17 +41,17 @@ TEST_F(RunnerTest, AKeyThatBoughtSomethingNeverBuysAgainWhateverTheFormSays) {
     EXPECT_EQ(text(parse(answer), "order_id"), text(parse(first), "id"));
     EXPECT_EQ(header(answer, "Location"), header(first, "Location"));
   }
-  EXPECT_EQ(checkout().body, first.body) << "the same form is the same purchase";
+  EXPECT_EQ(checkout().body, first.body) << "the same request is replayed";
   sql("UPDATE orders.orders SET created_at = created_at - interval '3 months'");
   const Answer much_later = checkout();
   EXPECT_EQ(much_later.status, 202);
-  EXPECT_EQ(text(parse(much_later), "status"), "completed") << "the order as it is now";
+  EXPECT_EQ(text(parse(much_later), "status"), "completed") << "shows the current state";
   EXPECT_EQ(header(much_later, "Idempotency-Replayed"), "true");
   EXPECT_EQ(count("orders.orders"), 1);
 }
 
-TEST_F(RunnerTest, ARefusedFormIsCorrectedUnderItsKey) {
-  std::mutex mutex;  // guards what follows
+TEST_F(RunnerTest, RejectedRequestCanBeCorrectedUnderSameKey) {
+  std::mutex mutex;  // Guards the variables below.
   std::condition_variable heard;
   std::set<std::string> intents;
   size_t tries = 0;
@@ -62,7 +63,8 @@ TEST_F(RunnerTest, ARefusedFormIsCorrectedUnderItsKey) {
       heard.notify_all();
       return contracts::fraud::InitReply();
     };
-    // After fraud detection has heard of the try: a refusal ends what is still on its way.
+    // Wait until fraud detection has received this attempt, because a rejection cancels calls in
+    // flight.
     answers.card = [&](rpc::ServerCall&, const auto&) {
       std::unique_lock lock(mutex);
       EXPECT_TRUE(
@@ -91,10 +93,10 @@ TEST_F(RunnerTest, ARefusedFormIsCorrectedUnderItsKey) {
   EXPECT_EQ(count("orders.orders"), 4);
   EXPECT_EQ(count("orders.idempotency_key"), 1);
   const std::lock_guard lock(mutex);
-  EXPECT_EQ(intents.size(), 4u) << "fraud detection counts every try after a verdict";
+  EXPECT_EQ(intents.size(), 4u) << "fraud detection counts every retry after a rejection";
 }
 
-TEST_F(RunnerTest, TenVerdictsUnderOneKeyAreEnough) {
+TEST_F(RunnerTest, KeyIsBlockedAfterTenRejections) {
   set([](FakeServices::Answers& answers) {
     answers.tokenise = [](rpc::ServerCall&, const auto&) {
       contracts::payment::TokeniseReply reply;
@@ -114,7 +116,7 @@ TEST_F(RunnerTest, TenVerdictsUnderOneKeyAreEnough) {
   EXPECT_EQ(count("orders.orders"), 10);
 }
 
-TEST_F(RunnerTest, OfManyTabsThatCorrectARefusedFormAtOnceOneBuys) {
+TEST_F(RunnerTest, ConcurrentCorrectionsCreateOneOrder) {
   FakeServices::Handler<FakeServices::Tokenise> good;
   set([&](FakeServices::Answers& answers) { good = answers.tokenise; });
   set([](FakeServices::Answers& answers) {
@@ -145,9 +147,8 @@ TEST_F(RunnerTest, OfManyTabsThatCorrectARefusedFormAtOnceOneBuys) {
   EXPECT_EQ(count("orders.orders"), 2);
 }
 
-// An orchestrator that sleeps through its lease wakes up when the shopper has sent a corrected
-// form.
-TEST_F(RunnerTest, WhoSleptThroughACorrectionBuysNothing) {
+// An orchestrator stalls past its lease and resumes after the shopper has sent a corrected request.
+TEST_F(RunnerTest, StalledCheckoutDoesNotSubmitSupersededOrder) {
   std::latch checking(1), wakes(1);
   std::atomic<int> calls{0};
   set([&](FakeServices::Answers& answers) {
@@ -163,7 +164,7 @@ TEST_F(RunnerTest, WhoSleptThroughACorrectionBuysNothing) {
   checking.wait();
   CheckoutRequest corrected = cart();
   corrected.canonical_body = "corrected";
-  EXPECT_EQ(code(checkout(corrected)), "in_progress") << "the first is still at it";
+  EXPECT_EQ(code(checkout(corrected)), "in_progress") << "the first request still holds the lease";
   lapse_leases();
   const Answer bought = checkout(corrected);
   EXPECT_EQ(bought.status, 202) << bought.body;
@@ -174,8 +175,9 @@ TEST_F(RunnerTest, WhoSleptThroughACorrectionBuysNothing) {
   EXPECT_EQ(count("orders.orders WHERE reason = 'superseded'"), 1);
 }
 
-// The same, and the corrected form was refused: the key is free to try, but nobody is there to try.
-TEST_F(RunnerTest, WhoSleptNeverOpensANewOrder) {
+// As above, but the corrected request is rejected. The key is reusable, yet the stalled request
+// must not use it.
+TEST_F(RunnerTest, StalledCheckoutDoesNotCreateNewOrder) {
   std::latch checking(1), wakes(1);
   std::atomic<int> calls{0};
   set([&](FakeServices::Answers& answers) {
@@ -204,11 +206,11 @@ TEST_F(RunnerTest, WhoSleptNeverOpensANewOrder) {
   EXPECT_EQ(count("orders.orders"), 2);
 }
 
-TEST_F(RunnerTest, ManyRequestsWithOneKeyMakeOneOrder) {
-  std::vector<std::future<Answer>> answers;
-  for (int at = 0; at < 12; ++at) answers.push_back(begin(cart()));
+TEST_F(RunnerTest, ConcurrentRequestsWithSameKeyCreateOneOrder) {
+  std::vector<std::future<Answer>> futures;
+  for (int at = 0; at < 12; ++at) futures.push_back(begin(cart()));
   std::set<std::string> bodies;
-  for (auto& future : answers) {
+  for (auto& future : futures) {
     const Answer answer = future.get();
     if (answer.status == 202) {
       bodies.insert(answer.body);

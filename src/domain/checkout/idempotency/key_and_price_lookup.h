@@ -15,10 +15,10 @@
 
 namespace bookstore::checkout {
 
-// What a checkout reads before its claim.
+// The data that a checkout reads before it claims an order.
 struct Lookup {
-  std::optional<orders::KeyRecord> key;            // nothing: nobody used the key yet
-  std::map<std::string, catalogue::Price> prices;  // by book; unknown books are absent
+  std::optional<orders::KeyRecord> key;  // Empty if the key is unused.
+  std::map<std::string, catalogue::Price> prices;  // By book id. Unknown books are absent.
 };
 
 struct LookupRequest {
@@ -26,11 +26,12 @@ struct LookupRequest {
   std::vector<std::string> book_ids;
 };
 
-// Keys and prices in one round trip and one snapshot: nearly every key is new, so the prices are
-// nearly always wanted. Checkouts that come together ask together. Any thread; blocks in the
-// database.
+// Reads an idempotency key and the prices of the books in one round trip. Nearly every key is new,
+// so the prices are nearly always needed. Concurrent lookups are batched. Thread-safe; blocks on
+// the database.
 class Lookups {
  public:
+  // `pool` must outlive this object.
   explicit Lookups(postgres::Pool& pool);
   absl::StatusOr<Lookup> look_up(const LookupRequest& request, base::Deadline deadline) {
     return combiner_.call(request, deadline);

@@ -10,7 +10,7 @@ namespace bookstore::checkout {
 namespace {
 
 Answer unreadable(const absl::Status& status, const std::string& trace_id) {
-  telemetry::Throttle("key_not_read", "", 5'000)
+  telemetry::Throttle("key_lookup_failed", "", 5'000)
       .log(telemetry::Level::kWarning, {{"reason", base::describe(status)}});
   return problem_answer(make_problem("database_unavailable", "", trace_id));
 }
@@ -33,7 +33,7 @@ Answer report_purchase(postgres::Pool& pool, const Keys& keys, const crypto::Cus
     return problem_answer(make_problem(code, "", trace_id));
   };
   if (idempotency_key.empty()) return refuse("idempotency_key_missing");
-  // Shorter ones protect a purchase of their shopper, whom nobody names here.
+  // Short legacy keys are scoped to an e-mail address, which this request does not have.
   if (!usable_idempotency_key(idempotency_key) || idempotency_key.size() < kIdempotencyKeyMin)
     return refuse("idempotency_key_invalid");
   const auto used = orders::Store(pool).find_key(

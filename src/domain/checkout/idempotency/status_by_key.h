@@ -12,12 +12,14 @@
 
 namespace bookstore::checkout {
 
-// What became of the purchase under an Idempotency-Key, for a page that was closed before the
-// answer came: the order as it is now, the refusal that was answered, `in_progress`, or
-// `no_such_purchase` when nothing was ordered and the form may be sent again. Changes nothing. As
-// the answer that was missed, it brings the customer's token, for a day: without it that page could
-// neither cancel the order nor find it again. The key is as good a secret as the token. No address.
-// Blocks in the database.
+// Returns the status of the purchase made with an Idempotency-Key, for a client that missed the
+// checkout's response. The result is the current order, the stored rejection, `in_progress`, or
+// `no_such_purchase` if nothing was ordered and the request may be sent again. Read-only; blocks on
+// the database.
+//
+// For one day the response includes the customer token, as the missed response did. The client
+// needs it to find or cancel the order, and the key is as secret as the token. The response
+// contains no address.
 Answer report_purchase(postgres::Pool& pool, const Keys& keys, const crypto::CustomerTokens& tokens,
                        std::string_view idempotency_key, const std::string& trace_id,
                        base::Deadline deadline);

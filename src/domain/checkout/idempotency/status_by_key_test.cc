@@ -18,17 +18,17 @@ class KeyReportTest : public RunnerTest {
   }
 };
 
-TEST_F(KeyReportTest, ABoughtOrderIsShownAsItIsNowAndForADayWithItsToken) {
+TEST_F(KeyReportTest, ReturnsCurrentOrderWithTokenForOneDay) {
   const Answer bought = checkout();
   ASSERT_EQ(bought.status, 202);
-  EXPECT_EQ(code(report()), "in_progress") << "its executor has not told yet";
+  EXPECT_EQ(code(report()), "in_progress") << "the order is still submitting";
   sql("UPDATE orders.orders SET state = 'completed', completed_transaction = 1, revision = 9");
   const Answer found = report();
   EXPECT_EQ(found.status, 200);
   EXPECT_EQ(header(found, "Location"), header(bought, "Location"));
   EXPECT_EQ(text(parse(found), "id"), text(parse(bought), "id"));
   EXPECT_EQ(text(parse(found), "status"), "completed");
-  // Who reloads the page while the answer is under way can cancel all the same.
+  // A shopper who reloads the page before the response arrives can still cancel the order.
   EXPECT_FALSE(text(parse(bought), "customer_token").empty());
   EXPECT_EQ(text(parse(found), "customer_token"), text(parse(bought), "customer_token"));
   sql("UPDATE orders.orders SET created_at = now() - interval '25 hours'");
@@ -36,7 +36,7 @@ TEST_F(KeyReportTest, ABoughtOrderIsShownAsItIsNowAndForADayWithItsToken) {
   EXPECT_EQ(count("orders.orders"), 1);
 }
 
-TEST_F(KeyReportTest, ARefusalIsToldAgain) {
+TEST_F(KeyReportTest, ReplaysRejection) {
   set([](FakeServices::Answers& answers) {
     answers.tokenise = [](rpc::ServerCall&, const auto&) {
       contracts::payment::TokeniseReply reply;
@@ -51,7 +51,7 @@ TEST_F(KeyReportTest, ARefusalIsToldAgain) {
   EXPECT_EQ(found.body, refused.body);
 }
 
-TEST_F(KeyReportTest, WhileItIsCheckedItIsInProgressAndWithoutItsProcessNothingWasOrdered) {
+TEST_F(KeyReportTest, ReportsInProgressUntilLeaseExpires) {
   std::latch checking(1), goes_on(1);
   set([&](FakeServices::Answers& answers) {
     answers.billing = [&](rpc::ServerCall&, const auto&) {
@@ -72,7 +72,7 @@ TEST_F(KeyReportTest, WhileItIsCheckedItIsInProgressAndWithoutItsProcessNothingW
   answer.get();
 }
 
-TEST_F(KeyReportTest, AKeyThatBoughtNothingIs404AndOneThatIsNoneIs400) {
+TEST_F(KeyReportTest, RejectsUnknownMissingAndInvalidKeys) {
   EXPECT_EQ(report("nobody-used-this-one").status, 404);
   EXPECT_EQ(code(report("")), "idempotency_key_missing");
   EXPECT_EQ(code(report("short")), "idempotency_key_invalid");

@@ -7,12 +7,13 @@
 
 namespace bookstore::checkout {
 
-// How long the database's clock has run evenly with our steady one. Just after it was set ahead,
-// every row looks old: whoever gives up what is old waits until the rows have lived that long by
-// any clock, or until a person has had the time to set a wrong clock right. A value.
+// Detects forward jumps of the database clock by comparing it with the local steady clock. After a
+// jump every row looks old, so LeaseRecovery delays expiring rows until they have really reached
+// that age or an operator has had time to correct the clock. Not thread-safe.
 class EvenClock {
  public:
-  // By what the database says now. For ever, where it was never seen to be set ahead.
+  // Records a sample of both clocks. Returns the time since the last forward jump of more than 5
+  // seconds, or INT64_MAX if none was seen.
   base::DurationMs even_for_ms(base::WallMs database_ms, base::SteadyMs steady_ms) {
     const base::DurationMs ahead_ms = database_ms - steady_ms;
     if (ahead_ms_ && ahead_ms - *ahead_ms_ > kSetAheadMs) set_at_ms_ = steady_ms;

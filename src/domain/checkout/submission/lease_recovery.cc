@@ -15,20 +15,20 @@ namespace {
 constexpr size_t kOrphansMax = 32;
 constexpr int kRoundsPerSweep = 30;
 constexpr size_t kSweepMax = 1'000;
-// After the database's clock was set ahead: as long as an abandoned order waits, and longer for a
-// review, which has a week.
+// How long each sweep pauses after the database clock jumps forward: the timeout of an abandoned
+// order, and longer for reviews, which have a week.
 constexpr base::DurationMs kEvenForMinutesMs = 600'000;
 constexpr base::DurationMs kEvenForDaysMs = 3'600'000;
 
 constexpr postgres::Statement kNow{"SELECT (extract(epoch FROM now()) * 1000)::bigint AS now_ms"};
 
-// Both are tried again by the clock: a line when they begin to fail, one when they work again.
+// Both operations are retried periodically, so only the start and the end of an outage are logged.
 postgres::OutageLog& takeover_outages() {
-  static auto& log = *new postgres::OutageLog("takeover_failed", "takeover_goes_on");
+  static auto& log = *new postgres::OutageLog("takeover_failed", "takeover_resumed");
   return log;
 }
 postgres::OutageLog& sweep_outages() {
-  static auto& log = *new postgres::OutageLog("sweep_failed", "sweep_goes_on");
+  static auto& log = *new postgres::OutageLog("sweep_failed", "sweep_resumed");
   return log;
 }
 
@@ -49,10 +49,11 @@ void Takeover::take_over_lapsed() {
       base::Deadline::after(shared_.services.clock, kDatabaseMs));
   takeover_outages().note("", taken.status(), shared_.services.clock.steady_ms());
   if (!taken.ok()) return;
-  // Ends with the last of them: while an executor does not answer, no more orders are taken.
+  // The pool's destructor waits for all submissions, so no more orders are taken over while the
+  // executor is unresponsive.
   base::WorkerPool submissions("takeover", kOrphansMax, 0);
   for (const orders::TakenOver& order : *taken) {
-    // Without a thread its new lease lapses, too.
+    // If no thread is free, the new lease expires and the order is taken over again.
     if (!submissions.try_submit([this, &order] { submit_alone(shared_, order); })) return;
     count_taken_over(shared_, order.order_id, order.attempt, "sweep");
   }

@@ -7,13 +7,14 @@
 
 namespace bookstore::checkout {
 
-// Takes over `submitting` orders whose lease is over and submits their stored bytes again, until
-// the executor knows them or their time is past; sweeps abandoned orders, expired keys and reviews
-// that nobody decided. One thread, and one more for each order of a batch. Every orchestrator has
-// one: what two of them meet is decided by the row's compare.
+// Background task that takes over `submitting` orders with an expired lease and resends their
+// stored Submit, until the executor has them or they expire. It also rejects abandoned orders and
+// overdue reviews. It uses one thread, plus one per order in a batch. Every orchestrator runs one;
+// compare-and-set on the row resolves races between them.
 class Takeover {
  public:
-  // Starts the thread. The destructor waits for resubmissions that are in flight.
+  // Starts the thread. `context` must outlive this object. The destructor waits for resubmissions
+  // in flight.
   explicit Takeover(Shared& shared);
   Takeover(const Takeover&) = delete;
   Takeover& operator=(const Takeover&) = delete;
@@ -23,7 +24,7 @@ class Takeover {
   void sweep();
 
   Shared& shared_;
-  EvenClock database_clock_;  // of the thread
+  EvenClock database_clock_;  // Used only by the task's thread.
   base::PeriodicTask task_;
 };
 

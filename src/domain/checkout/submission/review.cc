@@ -17,7 +17,8 @@ using telemetry::Level;
 
 constexpr char kSweep[] = "sweep";
 
-// A decision and its event, as a host of its own: many may try to decide at once, and one wins.
+// A decision and its history event. The event uses a separate vector clock host, because several
+// callers may race to decide and only one wins.
 struct Judged {
   orders::ReviewDecision decision;
   orders::HistoryRow history;
@@ -37,7 +38,7 @@ Judged judge(const Shared& shared, const orders::Reviewed& order, orders::State 
   return judged;
 }
 
-// Nothing was charged, and nothing will be.
+// Prepares a decision that ends the order without a charge.
 Judged end(const Shared& shared, const orders::Reviewed& order, orders::State to,
            std::string_view reason) {
   Judged judged = judge(shared, order, to);
@@ -45,7 +46,8 @@ Judged end(const Shared& shared, const orders::Reviewed& order, orders::State to
   return judged;
 }
 
-// The Submit is made anew from the row: nothing of the checkout is left but what it stored.
+// Prepares an approval. The Submit is rebuilt from the row, because the original request no longer
+// exists.
 Judged approve(const Shared& shared, const orders::Reviewed& order) {
   Judged judged = judge(shared, order, orders::State::kSubmitting);
   orders::ReviewDecision& decision = judged.decision;
@@ -99,7 +101,7 @@ absl::StatusOr<ReviewVerdict> decide_review(Shared& shared, const ReviewCall& ca
   decision.note = call.note;
   BOOKSTORE_ASSIGN_OR_RETURN(const auto attempt,
                              shared.services.orders.decide_review(decision, deadline));
-  if (!attempt) return ReviewVerdict::kNotInReview;  // somebody was faster
+  if (!attempt) return ReviewVerdict::kNotInReview;  // Lost a race with another decision.
   log_decision(decision);
   shared.services.histories.add(std::move(judged.history));
   if (approved) ++shared.counters.reviews_approved;
@@ -124,7 +126,7 @@ absl::StatusOr<size_t> decline_overdue(Shared& shared, size_t limit, base::Deadl
     orders::ReviewDecision& decision = judged.decision;
     decision.by = kSweep;
     BOOKSTORE_ASSIGN_OR_RETURN(const auto attempt, orders.decide_review(decision, deadline));
-    if (!attempt) continue;  // an operator, or another orchestrator's sweep, was faster
+    if (!attempt) continue;  // Lost a race with an operator or another sweep.
     log_decision(decision);
     shared.services.histories.add(std::move(judged.history));
     ++declined;

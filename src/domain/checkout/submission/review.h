@@ -9,28 +9,31 @@
 
 namespace bookstore::checkout {
 
-// What an operator says about an order in review, or its customer, who may only cancel it.
+// A decision on an order in manual review. An operator may approve or decline it; its customer may
+// only cancel it.
 struct ReviewCall {
   enum class Decision { kApprove, kDecline, kCancel };
   base::OrderId order_id;
   Decision decision = Decision::kDecline;
-  std::optional<int64_t> revision;  // which the operator looked at; empty: whichever it is
+  std::optional<int64_t> revision;  // The revision that the operator saw. Empty: any.
   std::string by;
   std::string note;
 };
 
 enum class ReviewVerdict {
-  kDecided,  // by this call, durably; an approved order is on its way or will be taken over
+  // This call stored the decision. An approved order was submitted or will be by LeaseRecovery.
+  kDecided,
   kNoSuchOrder,
-  kNotInReview,  // decided before, or never in review
-  kStale,        // the order has another revision than the operator looked at
+  kNotInReview,  // Already decided, or never in review.
+  kStale,  // The order's revision differs from the requested one.
 };
 
-// Decides, and submits what was approved: an order whose Submit does not end well here is taken
-// over later. Any failure: nobody knows, look again. Blocks.
+// Stores the decision and submits the order if it was approved. If the Submit fails, LeaseRecovery
+// repeats it. After an error the decision may or may not be stored, so the caller should read the
+// order again. Blocks.
 absl::StatusOr<ReviewVerdict> decide_review(Shared& shared, const ReviewCall& call);
 
-// Declines what nobody decided about in time, at most `limit` orders. How many. Blocks.
+// Declines up to `limit` orders whose review is overdue. Returns the number declined. Blocks.
 absl::StatusOr<size_t> decline_overdue(Shared& shared, size_t limit, base::Deadline deadline);
 
 }  // namespace bookstore::checkout

@@ -1,5 +1,5 @@
-// Orders that a person decides about: what the executor gets, what the shopper hears, and that no
-// crash, no leader and no other operator changes the one decision.
+// Tests of manual review: what is submitted, what the shopper receives, and that a decision
+// survives crashes, leader loss and competing operators.
 #include "checkout/submission/review.h"
 
 #include <latch>
@@ -45,7 +45,7 @@ class ReviewTest : public RunnerTest {
     return verdict.value_or(ReviewVerdict::kStale);
   }
   using Submit = decltype(FakeServices::Answers::submit);
-  // From now on; gives what answered so far.
+  // Makes every later Submit return `outcome`. Returns the previous handler.
   Submit submit_answers(contracts::executor::SubmitOutcome outcome) {
     Submit before;
     set([&](FakeServices::Answers& answers) {
@@ -73,7 +73,7 @@ class ReviewTest : public RunnerTest {
   base::OrderId id_;
 };
 
-TEST_F(ReviewTest, ItsCustomerMayCancelItAndThenNobodyDecides) {
+TEST_F(ReviewTest, CustomerCancellationPreventsApproval) {
   EXPECT_EQ(decide(ReviewCall::Decision::kCancel), ReviewVerdict::kDecided);
   const orders::Order order = only_order();
   EXPECT_EQ(order.state, State::kCanceled);
@@ -83,7 +83,7 @@ TEST_F(ReviewTest, ItsCustomerMayCancelItAndThenNobodyDecides) {
   EXPECT_EQ(platform_->runner.counters().reviews_declined, 0u);
 }
 
-TEST_F(ReviewTest, AnApprovedOrderIsSubmittedAsTheCheckoutWouldHave) {
+TEST_F(ReviewTest, ApprovalSubmitsOrderRebuiltFromRow) {
   EXPECT_EQ(services().submits(), 0u);
   EXPECT_EQ(decide(true, 2), ReviewVerdict::kDecided);
   const orders::Order order = only_order();
@@ -98,12 +98,12 @@ TEST_F(ReviewTest, AnApprovedOrderIsSubmittedAsTheCheckoutWouldHave) {
   EXPECT_EQ(request.accept_before_ms(), accept_before_ms());
   const auto clock = causality::VectorClock::decode(request.clock());
   ASSERT_TRUE(clock.has_value());
-  EXPECT_GE(clock->at("verification"), 6u) << "the history of the checks goes on";
+  EXPECT_GE(clock->at("verification"), 6u) << "the clock includes the original checks";
   expect_the_shopper_hears_the_first_answer();
   EXPECT_EQ(platform_->runner.counters().reviews_approved, 1u);
 }
 
-TEST_F(ReviewTest, ADeclinedOrderIsNeverSubmittedAndItsAnswerStays) {
+TEST_F(ReviewTest, DeclinedOrderIsNotSubmittedAndKeepsResponse) {
   EXPECT_EQ(decide(false), ReviewVerdict::kDecided);
   EXPECT_EQ(only_order().state, State::kRejected);
   EXPECT_EQ(only_order().reason, "review_declined");
@@ -114,23 +114,23 @@ TEST_F(ReviewTest, ADeclinedOrderIsNeverSubmittedAndItsAnswerStays) {
   EXPECT_EQ(row[0].text("review_note"), "why");
 }
 
-TEST_F(ReviewTest, TheSecondDecisionIsAConflictWhateverItSays) {
+TEST_F(ReviewTest, SecondDecisionIsRejected) {
   EXPECT_EQ(decide(true), ReviewVerdict::kDecided);
   EXPECT_EQ(decide(false), ReviewVerdict::kNotInReview);
   EXPECT_EQ(decide(true), ReviewVerdict::kNotInReview);
   EXPECT_EQ(services().submits(), 1u);
 }
 
-TEST_F(ReviewTest, ADecisionIsAboutTheRevisionThatWasLookedAt) {
+TEST_F(ReviewTest, RejectsStaleRevisionAndUnknownOrder) {
   EXPECT_EQ(decide(true, 1), ReviewVerdict::kStale);
   EXPECT_EQ(only_order().state, State::kInReview);
   id_.value.back() = id_.value.back() == 'Z' ? 'Y' : 'Z';
   EXPECT_EQ(decide(true), ReviewVerdict::kNoSuchOrder);
 }
 
-// The orchestrator dies after the decision and before the Submit, and nobody finds a leader until
-// long after the first accept_before: another orchestrator submits it all the same.
-TEST_F(ReviewTest, AnApprovedOrderSurvivesItsOrchestratorAndItsAcceptBefore) {
+// The orchestrator crashes between the decision and the Submit, and the original accept_before
+// passes. Another orchestrator still submits the order.
+TEST_F(ReviewTest, ApprovedOrderIsSubmittedAfterCrashAndExpiry) {
   const auto order = platform_->orders.read_review(id_, deadline());
   ASSERT_TRUE(order.ok()) << order.status();
   orders::ReviewDecision approved{.order_id = id_, .revision = order->revision};
@@ -148,7 +148,7 @@ TEST_F(ReviewTest, AnApprovedOrderSurvivesItsOrchestratorAndItsAcceptBefore) {
   std::latch submitted(1);
   set([&](FakeServices::Answers& answers) {
     answers.submit = [&, good = answers.submit](const auto& request) {
-      EXPECT_EQ(request.accept_before_ms(), accept_before_ms()) << "in the row before it is sent";
+      EXPECT_EQ(request.accept_before_ms(), accept_before_ms()) << "must be stored before sending";
       EXPECT_GT(request.accept_before_ms(), platform_->clock.wall_ms() + 60'000);
       submitted.count_down();
       return good(request);
@@ -161,7 +161,7 @@ TEST_F(ReviewTest, AnApprovedOrderSurvivesItsOrchestratorAndItsAcceptBefore) {
   expect_the_shopper_hears_the_first_answer();
 }
 
-TEST_F(ReviewTest, AnApprovedOrderWaitsForALeaderAndIsNeverRejected) {
+TEST_F(ReviewTest, ApprovedOrderIsRetriedUntilAccepted) {
   const auto good = submit_answers(contracts::executor::SUBMIT_OUTCOME_QUEUE_FULL);
   EXPECT_EQ(decide(true), ReviewVerdict::kDecided);
   EXPECT_EQ(only_order().state, State::kSubmitting);
@@ -176,7 +176,7 @@ TEST_F(ReviewTest, AnApprovedOrderWaitsForALeaderAndIsNeverRejected) {
   EXPECT_EQ(count("orders.idempotency_key"), 1);
 }
 
-TEST_F(ReviewTest, WhatNobodyDecidedInTimeIsDeclinedBySweep) {
+TEST_F(ReviewTest, SweepDeclinesOverdueReview) {
   sql("UPDATE orders.orders SET review_until = now() - interval '1 second'");
   platform_->runner.start_workers();
   while (only_order().state == State::kInReview) std::this_thread::yield();

@@ -19,16 +19,17 @@ bool in_the_log(const SubmitResult& result) {
   return result.kind == SubmitResult::Kind::kAccepted || result.kind == SubmitResult::Kind::kKnown;
 }
 
-// The stored bytes with the row's accept_before.
+// Parses the stored Submit and sets accept_before from the row.
 contracts::executor::SubmitRequest stored_submit(const orders::TakenOver& order) {
   contracts::executor::SubmitRequest request;
   const bool parsed = request.ParseFromString(order.submit_bytes);
-  BOOKSTORE_CHECK(parsed, "the stored Submit of ", order.order_id.value, " is damaged");
+  BOOKSTORE_CHECK(parsed, "the stored Submit of ", order.order_id.value, " is corrupt");
   request.set_accept_before_ms(order.accept_before_ms);
   return request;
 }
 
-// What the database keeps of an executor's answer: accepted, or where the order is by now.
+// Writes the executor's response to the row: accepted, a later state, or expired. Returns true if
+// the row changed.
 absl::StatusOr<bool> record(Shared& shared, const orders::TakenOver& order,
                             const SubmittedAgain& submitted, base::Deadline deadline) {
   orders::Store& orders = shared.services.orders;
@@ -42,7 +43,7 @@ absl::StatusOr<bool> record(Shared& shared, const orders::TakenOver& order,
     BOOKSTORE_ASSIGN_OR_RETURN(const auto report, orders.project({&transition, 1}, deadline));
     return report.applied == 1;
   }
-  // An approved order is never given up: its next take-over writes a new accept_before.
+  // An approved order never expires. Its next takeover writes a new accept_before.
   if (result.refusal != orders::kReasonExpired || order.was_in_review) return false;
   const Answer expired =
       problem_answer(make_problem(orders::kReasonExpired, order.order_id.value, ""));
@@ -67,8 +68,8 @@ SubmitResult submit(Shared& shared, const contracts::executor::SubmitRequest& re
 
 SubmittedAgain submit_again(Shared& shared, const orders::TakenOver& order, base::Deadline deadline,
                             const std::string& traceparent) {
-  // A host of its own continues the order's clock: who takes an order over does not know what its
-  // own earlier work on it has counted since the row was written.
+  // Continue the order's clock under a new host name. This process may have ticked its own entry
+  // after the row was written, and that count is not stored.
   const auto recorder = std::make_shared<causality::Recorder>(
       absl::StrCat(shared.config.host, "#", order.attempt),
       causality::VectorClock::decode(order.clock).value_or(causality::VectorClock()));
@@ -97,7 +98,7 @@ void submit_alone(Shared& shared, const orders::TakenOver& order) {
   const auto recorded = record(shared, order, submitted, base::Deadline::after(clock, kDatabaseMs));
   if (recorded.ok()) return;
   telemetry::log(
-      telemetry::Level::kWarning, "takeover_not_recorded",
+      telemetry::Level::kWarning, "takeover_write_failed",
       {{"order_id", order.order_id.value}, {"error", base::describe(recorded.status())}});
 }
 

@@ -9,31 +9,34 @@
 #include "executor_client/client.h"
 #include "orders/store.h"
 
-// Orders that are `submitting` on their way to the executor. Everything here blocks.
+// Sends `submitting` orders to the executor, for checkouts, reviews and lease recovery. The submit
+// functions block.
 namespace bookstore::checkout {
 
-// One Submit, by whoever holds the order's lease; its history is told how that ended.
+// Sends one Submit and records its events in `recorder`. The caller must hold the order's lease.
 executor_client::SubmitResult submit(Shared& shared,
                                      const contracts::executor::SubmitRequest& request,
                                      int32_t attempt,
                                      const std::shared_ptr<causality::Recorder>& recorder,
                                      base::Deadline deadline, const std::string& traceparent);
 
-// The stored Submit of an order that this process has taken over: the shopper came back, or nobody
-// did, or its review was approved.
+// The result of resubmit().
 struct SubmittedAgain {
   executor_client::SubmitResult result;
-  std::string clock;  // of the order's history, which this try has ended
+  std::string clock;  // The order's encoded vector clock after this attempt.
 };
+// Sends the stored Submit of an order that this process has taken over, after a client retry, lease
+// recovery or an approved review.
 SubmittedAgain submit_again(Shared& shared, const orders::TakenOver& order, base::Deadline deadline,
                             const std::string& traceparent);
 
-// An order whose lease was over is this process's now; `by`: retry or sweep.
+// Counts and logs the takeover of an order with an expired lease. `by` is "retry" or "sweep".
 void count_taken_over(Shared& shared, const base::OrderId& order_id, int32_t attempt,
                       std::string_view by);
 
-// As submit_again(), without a shopper who waits: the row follows what the executor says, and what
-// expired ends. Whatever fails, the lease lapses and somebody repeats it.
+// Like resubmit(), but with no client waiting. Updates the row from the executor's response and
+// rejects the order if it has expired. After any failure the lease expires and the order is taken
+// over again.
 void submit_alone(Shared& shared, const orders::TakenOver& order);
 
 }  // namespace bookstore::checkout

@@ -1,4 +1,4 @@
-// What the executor says of its time and its room, and what a checkout makes of it.
+// Tests how a checkout uses the executor's reported time and handles full disks.
 #include "tests/fakes/checkout/runner_fixture.h"
 
 namespace bookstore::checkout {
@@ -20,9 +20,9 @@ class ExecutorSaysTest : public RunnerTest {
       };
     });
   }
-  // As /readyz does every second.
+  // Refreshes the cached executor status, as /readyz does every second.
   void ask_executor() { platform_->executor.status({.deadline = deadline()}); }
-  // The database has no room for a row of orders.orders any more.
+  // Makes `event` (INSERT or UPDATE) on orders.orders fail with a disk-full error.
   static void fill_database(const std::string& event) {
     sql("CREATE OR REPLACE FUNCTION orders.no_room() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN "
         "RAISE EXCEPTION 'could not extend file' USING ERRCODE = 'disk_full'; END $$");
@@ -32,8 +32,8 @@ class ExecutorSaysTest : public RunnerTest {
   static void make_room() { sql("DROP FUNCTION orders.no_room() CASCADE"); }
 };
 
-TEST_F(ExecutorSaysTest, AnAcceptBeforeIsReckonedFromItsTimeAndFromNoWallClock) {
-  constexpr base::WallMs kItsTime = 5'000'000;  // in the spring of 1970
+TEST_F(ExecutorSaysTest, AcceptBeforeIsBasedOnExecutorClock) {
+  constexpr base::WallMs kItsTime = 5'000'000;  // In 1970, far from the wall clock.
   executor_says(kItsTime, false);
   ASSERT_EQ(checkout().status, 202);
   const auto request = services().submitted().begin()->second;
@@ -45,7 +45,7 @@ TEST_F(ExecutorSaysTest, AnAcceptBeforeIsReckonedFromItsTimeAndFromNoWallClock) 
             request.accept_before_ms());
 }
 
-TEST_F(ExecutorSaysTest, WithoutRoomNothingIsBegunUntilThereIsSome) {
+TEST_F(ExecutorSaysTest, FullExecutorDiskRejectsBeforeCreatingOrder) {
   executor_says(5'000'000, true);
   ask_executor();
   const Answer refused = checkout();
@@ -59,7 +59,7 @@ TEST_F(ExecutorSaysTest, WithoutRoomNothingIsBegunUntilThereIsSome) {
   EXPECT_EQ(checkout().status, 202) << "the same key";
 }
 
-TEST_F(ExecutorSaysTest, ARefusalAtTheLastMomentIsNoVerdict) {
+TEST_F(ExecutorSaysTest, DiskFullOnSubmitAllowsRetryWithSameKey) {
   std::atomic<bool> full = true;
   set([&](FakeServices::Answers& answers) {
     answers.submit = [&](const auto&) {
@@ -73,10 +73,10 @@ TEST_F(ExecutorSaysTest, ARefusalAtTheLastMomentIsNoVerdict) {
   EXPECT_EQ(only_order().state, State::kRejected);
   full = false;
   EXPECT_EQ(checkout().status, 202) << "the same key tries again";
-  platform_.reset();  // before what it answers with
+  platform_.reset();  // `full` must outlive the handler.
 }
 
-TEST_F(ExecutorSaysTest, AFullDiskOfTheDatabaseIsTheSameHonestAnswer) {
+TEST_F(ExecutorSaysTest, FullDatabaseDiskReturnsDiskFull) {
   fill_database("INSERT");
   EXPECT_EQ(code(checkout()), "disk_full");
   make_room();

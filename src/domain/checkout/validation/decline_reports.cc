@@ -17,8 +17,8 @@ constexpr base::DurationMs kReportMs = 1'000;
 struct DeclineReports::State : std::enable_shared_from_this<State> {
   State(rpc::Client& fraud_in, const base::Clock& clock_in) : fraud(fraud_in), clock(clock_in) {}
 
-  // With what is queued, unless calls are under way: the last one's end sends the rest. Each
-  // instance is told, as each counts the orders that it knows.
+  // Sends the next batch unless one is in flight, in which case its last response triggers the next
+  // send. Every instance receives the batch, because each counts only the orders that it scored.
   void send() {
     contracts::fraud::ReportRequest request;
     {
@@ -44,7 +44,7 @@ struct DeclineReports::State : std::enable_shared_from_this<State> {
     }
   }
 
-  // Of the answers to one batch.
+  // Records one response. Returns true if it was the last for the batch.
   bool is_last(bool good, uint64_t count) {
     const std::lock_guard lock(mutex);
     heard = heard || good;
@@ -55,10 +55,10 @@ struct DeclineReports::State : std::enable_shared_from_this<State> {
 
   rpc::Client& fraud;
   const base::Clock& clock;
-  mutable std::mutex mutex;  // guards what follows; held for no call
+  mutable std::mutex mutex;  // Guards the members below. Never held during a call.
   std::deque<std::string> queue;
   size_t answers_due = 0;
-  bool heard = false;  // by one of them
+  bool heard = false;  // At least one instance received the batch.
   Counters counters;
 };
 

@@ -10,19 +10,19 @@
 
 namespace bookstore::checkout {
 
-// Tells fraud whose cards were refused, so that its counters learn of it. Nobody waits: reports go
-// in batches, one after the other; beyond the limit, and when fraud is away, they are dropped and
-// counted, which makes fraud a little more trusting and breaks nothing. Any thread.
+// Reports declined cards to fraud detection, which feeds them into its counters. Reports are sent
+// asynchronously, one batch at a time. If the queue is full or fraud detection is unavailable,
+// reports are dropped and counted, which only makes scoring slightly more lenient. Thread-safe.
 class DeclineReports {
  public:
   static constexpr size_t kQueueMax = 1'024;
   static constexpr size_t kBatchMax = 256;
 
-  // `fraud` and `clock` outlive this and every call that it began.
+  // `fraud` and `clock` must outlive this object and every call that it starts.
   DeclineReports(rpc::Client& fraud, const base::Clock& clock);
 
-  // The order's card was refused, at its check, at the vault or at the authorisation. Telling it
-  // again changes nothing.
+  // Queues a report that the order's card failed verification, tokenisation or authorisation.
+  // Repeating a report has no effect. Does not block.
   void report(std::string order_id);
 
   struct Counters {
@@ -32,7 +32,7 @@ class DeclineReports {
 
  private:
   struct State;
-  // A call that ends after us finds it still there.
+  // Shared with callbacks, which may outlive this object.
   const std::shared_ptr<State> state_;
 };
 

@@ -13,7 +13,7 @@
 namespace bookstore::checkout {
 namespace {
 
-// A fraud service that holds its first answer back until it is told to go on.
+// Runs against a fake fraud service that blocks its responses until open() is called.
 class DeclineReportsTest : public ::testing::Test {
  protected:
   DeclineReportsTest() {
@@ -43,7 +43,7 @@ class DeclineReportsTest : public ::testing::Test {
 
   base::SystemClock clock_;
   base::SystemRandom random_;
-  std::mutex mutex_;  // guards what follows
+  std::mutex mutex_;  // Guards the members below.
   std::condition_variable changed_;
   bool open_ = false;
   std::vector<size_t> batches_;
@@ -53,7 +53,7 @@ class DeclineReportsTest : public ::testing::Test {
   DeclineReports reports_{fraud_, clock_};
 };
 
-TEST_F(DeclineReportsTest, WhatComesWhileACallIsUnderWayGoesTogether) {
+TEST_F(DeclineReportsTest, BatchesReportsQueuedDuringCall) {
   reports_.report("ord_first");
   ASSERT_TRUE(wait_until([this] { return batches_.size() == 1; }));
   for (int i = 0; i < 100; ++i) reports_.report("ord_" + std::to_string(i));
@@ -63,7 +63,7 @@ TEST_F(DeclineReportsTest, WhatComesWhileACallIsUnderWayGoesTogether) {
   EXPECT_EQ(batches_, (std::vector<size_t>{1, 100}));
 }
 
-TEST_F(DeclineReportsTest, BeyondTheLimitTheOldestAreDroppedAndCounted) {
+TEST_F(DeclineReportsTest, DropsAndCountsOldestWhenQueueIsFull) {
   reports_.report("ord_first");
   ASSERT_TRUE(wait_until([this] { return batches_.size() == 1; }));
   for (size_t i = 0; i < DeclineReports::kQueueMax + 7; ++i) {

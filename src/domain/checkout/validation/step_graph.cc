@@ -34,7 +34,7 @@ const StepFacts& facts(Step step) {
 Step first_check_of(Step init) {
   if (init == Step::kFraudInit) return Step::kScore;
   BOOKSTORE_CHECK(init == Step::kVerificationInit, base::absl_view(facts(init).text),
-                  " brings no check");
+                  " cannot include a check result");
   return Step::kBilling;
 }
 
@@ -55,7 +55,7 @@ std::span<const Step> Plan::needed_after(Step step) {
 }
 
 Duties Plan::begin() {
-  BOOKSTORE_CHECK(!begun_, "begun twice");
+  BOOKSTORE_CHECK(!begun_, "begin() called twice");
   begun_ = true;
   Duties duties;
   start_ready(duties);
@@ -87,7 +87,7 @@ void Plan::judge(Step step, StepResult& result) {
       return;
     case StepResult::Kind::kRefused:
       BOOKSTORE_CHECK(!result.code.empty(), base::absl_view(to_text(step)),
-                      " refused without a code");
+                      " rejected the order without a code");
       if (!refused_) refusal_code_ = std::move(result.code);
       refused_ = stopping_ = true;
       for (FieldError& error : result.errors) errors_.push_back(std::move(error));
@@ -100,12 +100,12 @@ void Plan::judge(Step step, StepResult& result) {
       judge_unavailable(step, result.retry_after_ms);
       return;
     case StepResult::Kind::kCancelled:
-      BOOKSTORE_CHECK(stopping_, base::absl_view(to_text(step)), " was cancelled by nobody");
+      BOOKSTORE_CHECK(stopping_, base::absl_view(to_text(step)), " reported a cancellation that was not requested");
       return;
   }
 }
 
-// What an order does without each service (docs/protocol.md C3).
+// Applies the fallback for an unavailable service (docs/protocol.md C3).
 void Plan::judge_unavailable(Step step, base::DurationMs retry_after_ms) {
   if (stopping_) return;
   switch (service_of(step)) {
@@ -139,9 +139,9 @@ void Plan::end_without(std::string code, base::DurationMs retry_after_ms) {
   stopping_ = true;
 }
 
-// The service lost the order: its part runs again from its init, in a new epoch.
+// Restarts the service's steps from its init, in a new epoch. Returns false if that is not allowed.
 bool Plan::start_again(Service service) {
-  if (service == Service::kPayment) return false;  // it keeps nothing of an order to forget
+  if (service == Service::kPayment) return false;  // Payment keeps no in-memory order state.
   uint32_t& restarts = restarts_[static_cast<size_t>(service)];
   if (restarts == kRestartsMax) return false;
   ++restarts;
@@ -151,7 +151,7 @@ bool Plan::start_again(Service service) {
   return true;
 }
 
-// What is left of its part will not run, and what waits for it goes on without it.
+// Skips the service's remaining steps. Steps that depend on them proceed.
 void Plan::give_up(Service service) {
   for (const Step step : kSteps) {
     if (service_of(step) == service && state(step) == State::kWaiting) {

@@ -12,14 +12,15 @@
 #include "checkout/api/request.h"
 #include "resilience/failure_policy.h"
 
-// The step graph of one checkout, without threads, calls or clocks: completions go in, duties come
-// out. runner.h turns `start` into an RPC with a deadline and `cancel` into its cancellation.
+// The dependency graph of a checkout's validation steps, as a state machine without threads, I/O or
+// clocks. It takes step results and returns actions, which step_runner.cc turns into RPCs and
+// cancellations.
 //
 //   verification_init → billing → card → tokenise
 //   fraud_init ───────→ score ──┐  └──┐
 //   suggestions_init ───────────┴─────┴→ suggest
 //
-// An init may bring the result of its service's first check, which is then never started.
+// An init response may include the result of its service's first check, which is then skipped.
 namespace bookstore::checkout {
 
 enum class Step : uint8_t {
@@ -43,70 +44,72 @@ enum class Service : uint8_t { kVerification, kFraud, kSuggestions, kPayment };
 inline constexpr size_t kServiceCount = 4;
 Service service_of(Step step);
 
-// How one step ended.
+// The result of one step.
 struct StepResult {
   enum class Kind {
     kPassed,
-    kReview,       // score only: a person should look
-    kRefused,      // a verdict against the order, with its errors
-    kUnavailable,  // no answer that could be used: down, too late, breaker open
-    kLost,         // the order must begin anew there: forgotten, or its instance does not answer
-    kCancelled,    // after a cancel of ours
+    kReview,  // Score only: the order needs manual review.
+    kRefused,  // The service rejected the order; see `code` and `errors`.
+    kUnavailable,  // No usable response: service down, timeout or open breaker.
+    kLost,  // The service's steps must restart: it lost the order, or the instance failed.
+    kCancelled,  // The graph cancelled the step.
   };
   Kind kind = Kind::kPassed;
-  std::string code = {};                   // kRefused
-  std::vector<FieldError> errors = {};     // kRefused
-  std::vector<std::string> policies = {};  // what the service says it had to do without
-  base::DurationMs retry_after_ms = 0;     // kUnavailable: when it may be asked again; 0: unknown
-  bool with_first_check = false;  // of an init: this is the result of billing or score, too
+  std::string code = {};  // For kRejected.
+  std::vector<FieldError> errors = {};  // For kRejected.
+  std::vector<std::string> policies = {};  // Fallbacks that the service applied.
+  base::DurationMs retry_after_ms = 0;  // For kUnavailable. 0: unknown.
+  bool with_first_check = false;  // For an init: this is also the result of billing or score.
 };
 
-// How the checks ended. A refusal outweighs an unavailable service: it stays true.
+// The combined result of all steps. A rejection takes precedence over an unavailable service,
+// because a retry would not change it.
 struct PlanResult {
   enum class Kind { kAccept, kReview, kReject, kUnavailable };
   Kind kind = Kind::kAccept;
-  std::string code;                     // kReject, kUnavailable: of the first that said so
-  std::vector<FieldError> errors;       // kReject: all that had arrived
-  std::vector<std::string> degraded;    // services the answer does without
-  std::vector<std::string> policies;    // applied because something was down
-  base::DurationMs retry_after_ms = 0;  // kUnavailable: sooner nobody need come back; 0: unknown
+  std::string code;  // For kReject and kUnavailable: the first such code.
+  std::vector<FieldError> errors;  // For kReject: all errors received.
+  std::vector<std::string> degraded;  // Services that were skipped.
+  std::vector<std::string> policies;  // Fallbacks applied because of an outage.
+  base::DurationMs retry_after_ms = 0;  // For kUnavailable: minimum retry delay. 0: unknown.
 };
 
-// What is to be done now. With `result` the plan is over: nothing runs and nothing will start.
+// The actions that the caller must take next. If `result` is set, validation is finished and no
+// step is running.
 struct Duties {
   std::vector<Step> start;
   std::vector<Step> cancel;
   std::optional<PlanResult> result;
 };
 
-// One attempt at one order. A copyable value; not thread safe.
+// Tracks the steps of one attempt at one order. Copyable. Not thread-safe.
 class Plan {
  public:
   struct Config {
     int64_t amount_minor = 0;
-    // Fraud down: unless the policy says otherwise, an order at or below the floor is accepted, and
-    // above it a person decides.
+    // With the default policy, if fraud detection is unavailable, orders up to this amount are
+    // accepted and larger ones go to manual review.
     int64_t fraud_floor_minor = 0;
     resilience::WithoutFraud without_fraud = resilience::WithoutFraud::kAcceptSmall;
   };
-  static constexpr uint32_t kRestartsMax = 1;  // of each service's part
+  static constexpr uint32_t kRestartsMax = 1;  // Per service.
 
   explicit Plan(Config config) : config_(config) {}
 
-  // Once, first.
+  // Returns the first steps to start. Call once, before on_finished().
   Duties begin();
-  // Once per start, whatever else happened: also a cancelled step finishes. After a refusal the
-  // result waits for the last of them, so that every error that had arrived is in it.
+  // Call exactly once for each started step, including cancelled ones. After a rejection the result
+  // is returned only when the last step has finished, so that it includes every error received.
   Duties on_finished(Step step, StepResult result);
 
-  // The steps without which nothing is sold and that wait for this one, each for the one before.
+  // Returns the mandatory steps that run in sequence after `step`.
   static std::span<const Step> needed_after(Step step);
 
-  // How often this service's part was started again: the second number of its epoch. A service
-  // that lost the order gets one more chance.
+  // Returns how often the service's steps were restarted. This is the second component of its
+  // epoch.
   uint32_t restarts(Service service) const { return restarts_[static_cast<size_t>(service)]; }
   bool running(Step step) const { return state(step) == State::kRunning; }
-  // The end is known; what runs was cancelled.
+  // Returns true once validation has failed and the running steps have been cancelled.
   bool stopping() const { return stopping_; }
 
  private:
@@ -130,7 +133,7 @@ class Plan {
   std::array<State, kStepCount> states_{};
   std::array<uint32_t, kServiceCount> restarts_{};
   bool begun_ = false;
-  bool stopping_ = false;  // refused or unavailable: nothing starts any more
+  bool stopping_ = false;  // Rejected or unavailable; no more steps start.
   bool over_ = false;
   bool review_ = false;
   bool refused_ = false;

@@ -11,11 +11,11 @@
 #include "checkout/validation/step_graph.h"
 #include "gtest/gtest.h"
 
-// Runs tests/scenarios/checkout/*.txt. A block is a command, `----`, and what the plan answers;
-// blocks are separated by an empty line, # starts a comment line. Commands:
+// Runs the scenarios in tests/scenarios/checkout/*.txt. Each block has a command, `----` and the
+// step graph's expected output. Empty lines separate blocks and # starts a comment line. Commands:
 //   begin [amount=MINOR] [floor=MINOR]
-//   finish STEP [passed | review | refused CODE [POINTER…] | unavailable | lost | cancelled]
-// With BOOKSTORE_REWRITE_SCENARIOS=1 the files are rewritten with what the plan answers today.
+//   finish STEP [passed | review | rejected CODE [POINTER…] | unavailable | lost | cancelled]
+// Set BOOKSTORE_REWRITE_SCENARIOS=1 to rewrite the files with the current output.
 namespace bookstore::checkout {
 namespace {
 
@@ -107,7 +107,7 @@ std::optional<Step> step_named(const std::string& name) {
 std::optional<StepResult> result_of(const std::vector<std::string>& command) {
   static const std::map<std::string, StepResult::Kind> kKinds = {
       {"passed", StepResult::Kind::kPassed},   {"review", StepResult::Kind::kReview},
-      {"refused", StepResult::Kind::kRefused}, {"unavailable", StepResult::Kind::kUnavailable},
+      {"rejected", StepResult::Kind::kRefused}, {"unavailable", StepResult::Kind::kUnavailable},
       {"lost", StepResult::Kind::kLost},       {"cancelled", StepResult::Kind::kCancelled}};
   StepResult result;
   if (command.size() < 3) return result;
@@ -125,7 +125,7 @@ std::optional<StepResult> result_of(const std::vector<std::string>& command) {
   return result;
 }
 
-// One file's plan; answers the text of each command.
+// Runs the commands of one file against a StepGraph and returns the output of each.
 class Story {
  public:
   std::string run(const std::string& line) {
@@ -166,7 +166,7 @@ void rewrite(const fs::path& file, const std::vector<Block>& blocks,
   }
 }
 
-TEST(PlanScenarios, EveryFileTellsWhatThePlanDoes) {
+TEST(StepGraphScenarios, OutputMatchesEveryFile) {
   const bool rewriting = std::getenv("BOOKSTORE_REWRITE_SCENARIOS") != nullptr;
   size_t files = 0;
   for (const auto& entry : fs::directory_iterator(kFolder)) {

@@ -14,7 +14,7 @@ namespace {
 
 using Kind = StepResult::Kind;
 
-// The graph once more, written out by hand.
+// An independent copy of the graph.
 const std::map<Step, std::set<Step>> kInputs = {
     {Step::kVerificationInit, {}},
     {Step::kFraudInit, {}},
@@ -31,7 +31,7 @@ const std::map<Step, Step> kFirstChecks = {{Step::kVerificationInit, Step::kBill
 
 constexpr int64_t kFloor = 5'000;
 
-// Watches one plan and says what must be true of it, step by step.
+// Drives one StepGraph and checks its invariants against a reference model after every step.
 class Witness {
  public:
   explicit Witness(int64_t amount_minor, bool inits_check = false)
@@ -44,7 +44,7 @@ class Witness {
   const PlanResult& result() const { return *result_; }
   bool stopped() const { return refused_ || unavailable_; }
 
-  // Whose verdicts the step may end with.
+  // Returns the step whose possible results apply to `step`: for an init with a check, that check.
   Step judged_in(Step step) const {
     return inits_check_ && kFirstChecks.contains(step) ? kFirstChecks.at(step) : step;
   }
@@ -63,17 +63,17 @@ class Witness {
     const Duties duties = plan_.on_finished(step, std::move(result));
     if (stopped() && !was_stopped) {
       EXPECT_EQ(std::set<Step>(duties.cancel.begin(), duties.cancel.end()), live_)
-          << "every live step is cancelled when the order is refused, and no other";
+          << "exactly the running steps must be cancelled when validation fails";
     } else {
       EXPECT_TRUE(duties.cancel.empty());
     }
     if (stopped()) {
-      EXPECT_TRUE(duties.start.empty()) << "started after the end was known";
+      EXPECT_TRUE(duties.start.empty()) << "step started after validation failed";
     }
     take(duties);
   }
 
-  // What the answers so far must lead to, whatever their order was.
+  // Checks the final result against the step results, regardless of their order.
   void check_result() const {
     ASSERT_TRUE(over()) << "nothing is running and there is no result";
     if (refused_) {
@@ -89,9 +89,9 @@ class Witness {
       EXPECT_EQ(count(result().degraded, "suggestions"), suggestions_down_ ? 1 : 0);
       EXPECT_EQ(result().policies.size(), fraud_down_ ? 1u : 0u);
       for (const Step step : {Step::kBilling, Step::kCard, Step::kTokenise}) {
-        EXPECT_TRUE(passed_.contains(step)) << "sold without " << to_text(step);
+        EXPECT_TRUE(passed_.contains(step)) << "accepted without " << to_text(step);
       }
-      EXPECT_TRUE(fraud_down_ || passed_.contains(Step::kScore)) << "sold without a score";
+      EXPECT_TRUE(fraud_down_ || passed_.contains(Step::kScore)) << "accepted without a score";
     }
   }
 
@@ -112,11 +112,11 @@ class Witness {
             << to_text(step) << " was started before " << to_text(input) << " had ended";
       }
       EXPECT_TRUE(live_.insert(step).second) << to_text(step) << " started twice";
-      EXPECT_FALSE(passed_.contains(step)) << to_text(step) << " was known already";
+      EXPECT_FALSE(passed_.contains(step)) << to_text(step) << " had already passed";
     }
     if (duties.result.has_value()) {
       EXPECT_FALSE(over()) << "two results";
-      EXPECT_TRUE(live_.empty()) << "a result while something runs";
+      EXPECT_TRUE(live_.empty()) << "result returned while a step is running";
       result_ = duties.result;
     }
   }
@@ -177,7 +177,7 @@ std::vector<Kind> possible(Step step, bool stopped) {
   return kinds;
 }
 
-// Follows every order of completions with every possible result; returns how many ends there were.
+// Explores every completion order with every possible result. Returns the number of final states.
 using Possible = std::vector<Kind> (*)(Step step, bool stopped);
 size_t follow_all(const Witness& at, Possible results) {
   if (at.live().empty()) {
@@ -197,7 +197,7 @@ size_t follow_all(const Witness& at, Possible results) {
   return ends;
 }
 
-TEST(Plan, EveryOrderOfCompletionsWithEveryResultKeepsThePromises) {
+TEST(StepGraph, InvariantsHoldForAllOrderingsAndResults) {
   for (const int64_t amount_minor : {kFloor, kFloor + 1}) {
     follow_all(Witness(amount_minor), possible);
     follow_all(Witness(amount_minor, /*inits_check=*/true), possible);
@@ -205,14 +205,14 @@ TEST(Plan, EveryOrderOfCompletionsWithEveryResultKeepsThePromises) {
   }
 }
 
-// That the walk above misses none: with good news only, suggest is the last of all (7! / 4! 2! 1!
-// orders of the three lines before it) or tokenise is (6! / 3! 2! 1!).
-TEST(Plan, TheWalkMeetsEveryOrder) {
+// Verifies that the search is exhaustive. If all steps pass, the last one is either suggest (7! /
+// 4! 2! 1! interleavings of the three chains before it) or tokenise (6! / 3! 2! 1!).
+TEST(StepGraph, ExhaustiveSearchVisitsEveryOrdering) {
   const auto good_news = [](Step, bool) { return std::vector<Kind>{Kind::kPassed}; };
   EXPECT_EQ(follow_all(Witness(kFloor), good_news), 105u + 60u);
 }
 
-TEST(Plan, RandomOrdersWithServicesThatForgetKeepThePromises) {
+TEST(StepGraph, InvariantsHoldForRandomOrderingsWithLostState) {
   for (uint64_t seed = 1; seed <= 40'000; ++seed) {
     base::SeededRandom random(seed);
     Witness witness(static_cast<int64_t>(random.below(2 * kFloor)), /*inits_check=*/seed % 2 == 0);
@@ -221,7 +221,7 @@ TEST(Plan, RandomOrdersWithServicesThatForgetKeepThePromises) {
       std::advance(step, random.below(witness.live().size()));
       std::vector<Kind> kinds = possible(witness.judged_in(*step), witness.stopped());
       kinds.push_back(Kind::kLost);
-      // Mostly good news, or few orders would come far.
+      // Most steps pass; otherwise few runs would reach the later steps.
       const Kind kind = random.below(10) < 7 ? Kind::kPassed : kinds[random.below(kinds.size())];
       witness.finish(*step, kind);
       ASSERT_FALSE(HasFailure()) << "seed " << seed;
@@ -231,7 +231,7 @@ TEST(Plan, RandomOrdersWithServicesThatForgetKeepThePromises) {
   }
 }
 
-TEST(Plan, AServiceThatForgetsIsStartedAgainInTheNextEpochOnce) {
+TEST(StepGraph, RestartsServiceOnceAfterLostState) {
   Plan plan({1'000, kFloor});
   plan.begin();
   plan.on_finished(Step::kVerificationInit, {});
@@ -244,7 +244,7 @@ TEST(Plan, AServiceThatForgetsIsStartedAgainInTheNextEpochOnce) {
   EXPECT_EQ(end.cancel, (std::vector<Step>{Step::kFraudInit, Step::kSuggestionsInit}));
 }
 
-// An order without a score, of an amount that is small.
+// Returns the result for a small order while fraud detection is unavailable.
 PlanResult without_fraud(resilience::WithoutFraud choice) {
   Plan plan({kFloor, kFloor, choice});
   plan.begin();
@@ -258,7 +258,7 @@ PlanResult without_fraud(resilience::WithoutFraud choice) {
   return duties.result.value_or(PlanResult());
 }
 
-TEST(Plan, ThePolicySaysWhatAnOrderDoesWithoutFraudDetection) {
+TEST(StepGraph, PolicyDecidesResultWhenFraudIsUnavailable) {
   using resilience::WithoutFraud;
   EXPECT_EQ(without_fraud(WithoutFraud::kAcceptSmall).kind, PlanResult::Kind::kAccept);
   EXPECT_EQ(without_fraud(WithoutFraud::kReview).kind, PlanResult::Kind::kReview);
@@ -267,7 +267,7 @@ TEST(Plan, ThePolicySaysWhatAnOrderDoesWithoutFraudDetection) {
   EXPECT_EQ(refused.code, "fraud_unavailable");
 }
 
-TEST(Plan, TheServiceThatEndedItSaysWhenToComeBack) {
+TEST(StepGraph, RetryAfterComesFromServiceThatFailedValidation) {
   Plan plan({1'000, kFloor});
   plan.begin();
   plan.on_finished(Step::kSuggestionsInit, {.kind = Kind::kUnavailable, .retry_after_ms = 9'000});
@@ -277,14 +277,14 @@ TEST(Plan, TheServiceThatEndedItSaysWhenToComeBack) {
   EXPECT_EQ(end.result->retry_after_ms, 3'200);
 }
 
-TEST(Plan, TimeIsKeptForWhatASaleStillNeeds) {
+TEST(StepGraph, NeededAfterListsRemainingMandatorySteps) {
   EXPECT_EQ(Plan::needed_after(Step::kVerificationInit).size(), 3u);
   EXPECT_EQ(Plan::needed_after(Step::kCard).front(), Step::kTokenise);
   EXPECT_TRUE(Plan::needed_after(Step::kTokenise).empty());
   EXPECT_TRUE(Plan::needed_after(Step::kSuggest).empty()) << "nothing waits for it";
 }
 
-TEST(PlanDeathTest, AStepThatWasNotStartedCannotFinish) {
+TEST(StepGraphDeathTest, FinishingUnstartedStepCrashes) {
   Plan plan({1'000, kFloor});
   plan.begin();
   EXPECT_DEATH(plan.on_finished(Step::kCard, {}), "was not running");

@@ -61,7 +61,7 @@ StepResult brought_by_init(StepResult check) {
   return check;
 }
 
-// Which field of the request the provider's refusal is about.
+// Returns the request field that the provider's decline code refers to.
 std::string refused_field(const std::string& refusal_code) {
   if (refusal_code.find("cvc") != std::string::npos) return "/card/cvc";
   if (refusal_code.find("expired") != std::string::npos) return "/card/expiry_month";
@@ -196,7 +196,7 @@ StepResult read_score(const contracts::fraud::ScoreOrderReply& reply, Facts& fac
       facts.fraud_verdict = "reject";
       result.kind = Kind::kRefused;
       result.code = "order_declined";
-      // The reasons are for operators alone: they would teach a thief what to change.
+      // The reasons are for operators only. They would show a fraudster what to change.
       result.errors = {{"", "order_declined", "The order cannot be accepted."}};
       break;
     default:
@@ -225,7 +225,7 @@ StepResult read_tokenise(const contracts::payment::TokeniseReply& reply, Facts& 
   }
   const std::string why = reply.refusal_code().empty() ? "card_declined" : reply.refusal_code();
   StepResult result{Kind::kRefused, "card_declined"};
-  result.errors = {{refused_field(why), why, "The card was refused by its bank."}};
+  result.errors = {{refused_field(why), why, "The card was declined by the bank."}};
   return result;
 }
 
@@ -239,8 +239,8 @@ StepResult read_suggest(const contracts::suggestions::SuggestReply& reply, Facts
 }
 
 StepResult read_failure(const absl::Status& status, bool others) {
-  // A checker says so when it has no state of this order and epoch, or no room for this epoch:
-  // its own refusal code (unknown_order) or its ledger's (unknown_order, stale_epoch, stale_init).
+  // A checker returns FAILED_PRECONDITION if it has no state for this order and epoch or cannot
+  // accept the epoch (unknown_order, stale_epoch, stale_init).
   StepResult result{absl::IsFailedPrecondition(status) || others ? Kind::kLost
                                                                  : Kind::kUnavailable};
   if (const auto refusal = rpc::refusal_of(status)) result.retry_after_ms = refusal->retry_after_ms;

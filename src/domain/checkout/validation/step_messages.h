@@ -12,20 +12,21 @@
 #include "contracts/methods.h"
 #include "orders/order.h"
 
-// The messages of each step: what a checkout asks and what an answer means to the plan.
+// Builds the RPC request of each validation step and converts its response to a StepResult. Does no
+// I/O.
 namespace bookstore::checkout {
 
-// What the checks learned, for the outcome.
+// Data collected from the step responses, to be stored with the outcome.
 struct Facts {
   std::string card_brand, card_last4, card_token;
-  std::string fraud_verdict;  // approve, review, reject; empty without a score
+  std::string fraud_verdict;  // approve, review or reject. Empty if there is no score.
   double fraud_score = 0;
   std::vector<std::string> fraud_reasons;
   std::string suggestions_json = "[]";
-  std::string payment_host, payment_events;  // as it told with its replies
+  std::string payment_host, payment_events;  // History from the payment service's responses.
 };
 
-// What an order's messages are made of. References live as long as the checkout.
+// The order data from which requests are built. The references must outlive this struct.
 struct StepInput {
   const CheckoutRequest& request;
   const std::vector<orders::Line>& lines;
@@ -33,7 +34,7 @@ struct StepInput {
   std::string order_id;
   uint32_t attempt = 1;
   base::WallMs now_ms = 0;
-  std::string customer_id = {};  // that came with a token; empty: nothing is known of the shopper
+  std::string customer_id = {};  // From the customer token. Empty for an anonymous shopper.
 };
 
 contracts::common::OrderKey order_key(const StepInput& input, uint32_t restart);
@@ -42,12 +43,13 @@ contracts::verification::InitRequest verification_init(const StepInput& input, u
 contracts::verification::CheckCardRequest check_card(const StepInput& input, uint32_t restart);
 contracts::suggestions::InitRequest suggestions_init(const StepInput& input, uint32_t restart);
 contracts::payment::TokeniseRequest tokenise(const StepInput& input, uint32_t restart);
-// `card` and `intent` are HMACs: fraud never sees a card number or a key.
+// `card` and `intent` are HMACs, so fraud detection never receives a full card number or an
+// idempotency key.
 contracts::fraud::InitRequest fraud_init(const StepInput& input, uint32_t restart, std::string card,
                                          std::string intent, std::string client_ip);
 
-// What the executor gets: of a checkout, or of a row that was in review. References live as long
-// as the call.
+// The data of a Submit, from a checkout or from a reviewed order's row. The references must outlive
+// this struct.
 struct SubmitInput {
   const std::string& order_id;
   const std::vector<orders::Line>& lines;
@@ -59,6 +61,7 @@ struct SubmitInput {
 };
 contracts::executor::SubmitRequest submit_request(const SubmitInput& input);
 
+// Each read_*() function interprets one response and stores its data in `outputs`.
 StepResult read_init(const contracts::verification::InitReply& reply, Facts& facts);
 StepResult read_init(const contracts::fraud::InitReply& reply, Facts& facts);
 StepResult read_init(const contracts::suggestions::InitReply& reply, Facts& facts);
@@ -67,10 +70,10 @@ StepResult read_card(const contracts::verification::CheckReply& reply, Facts& fa
 StepResult read_score(const contracts::fraud::ScoreOrderReply& reply, Facts& facts);
 StepResult read_tokenise(const contracts::payment::TokeniseReply& reply, Facts& facts);
 StepResult read_suggest(const contracts::suggestions::SuggestReply& reply, Facts& facts);
-// A call without an answer; `others`: the service has another instance, to begin anew there.
+// Interprets a failed call. If `has_other_instances`, the steps can restart on another instance.
 StepResult read_failure(const absl::Status& status, bool others);
 
-// Empty for the executor's "unknown".
+// Converts the executor's order state. Returns nullopt if the executor does not have the order.
 std::optional<orders::State> state_of(contracts::executor::OrderState state);
 
 }  // namespace bookstore::checkout

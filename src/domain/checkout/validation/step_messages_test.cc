@@ -11,7 +11,7 @@ namespace {
 
 using Kind = StepResult::Kind;
 
-TEST(Steps, ACheckerWithoutStateOfTheOrderHasLostIt) {
+TEST(StepMessages, FailureIsLostIfStateIsMissingOrFailoverIsPossible) {
   const auto read = [](const absl::Status& status, bool others) {
     return read_failure(status, others).kind;
   };
@@ -21,18 +21,18 @@ TEST(Steps, ACheckerWithoutStateOfTheOrderHasLostIt) {
         absl::ResourceExhaustedError("full"), absl::InternalError("?"),
         absl::CancelledError("not by us")}) {
     EXPECT_EQ(read(status, false), Kind::kUnavailable) << status;
-    EXPECT_EQ(read(status, true), Kind::kLost) << "where another instance can begin anew";
+    EXPECT_EQ(read(status, true), Kind::kLost) << "another instance can take over";
   }
 }
 
-TEST(Steps, WhoIsSparedSaysWhenItIsAskedAgain) {
+TEST(StepMessages, OpenBreakerErrorCarriesRetryAfter) {
   const absl::Status spared =
-      rpc::refuse(absl::StatusCode::kUnavailable, "circuit_open", "spared", true, 3'200);
+      rpc::refuse(absl::StatusCode::kUnavailable, "circuit_open", "breaker is open", true, 3'200);
   EXPECT_EQ(read_failure(spared, false).retry_after_ms, 3'200);
   EXPECT_EQ(read_failure(absl::UnavailableError("down"), false).retry_after_ms, 0);
 }
 
-TEST(Steps, EachVerdictOfFraudIsItsStepResult) {
+TEST(StepMessages, MapsEachFraudVerdictToStepResult) {
   const auto read = [](contracts::fraud::Verdict verdict) {
     contracts::fraud::ScoreOrderReply reply;
     reply.set_verdict(verdict);
@@ -44,10 +44,10 @@ TEST(Steps, EachVerdictOfFraudIsItsStepResult) {
   EXPECT_EQ(read(contracts::fraud::VERDICT_REJECT).kind, Kind::kRefused);
   EXPECT_EQ(read(contracts::fraud::VERDICT_REJECT).code, "order_declined");
   EXPECT_EQ(read(contracts::fraud::VERDICT_UNSPECIFIED).kind, Kind::kUnavailable)
-      << "an answer that says nothing is none";
+      << "a response without a verdict is unusable";
 }
 
-TEST(Steps, AScoreWithoutCountersSaysSo) {
+TEST(StepMessages, DegradedFraudCountersAddPolicy) {
   contracts::fraud::ScoreOrderReply reply;
   reply.set_verdict(contracts::fraud::VERDICT_APPROVE);
   reply.set_counters_degraded(true);
@@ -56,7 +56,7 @@ TEST(Steps, AScoreWithoutCountersSaysSo) {
             (std::vector<std::string>{"fraud_counters_unavailable"}));
 }
 
-TEST(Steps, TheVaultsRefusalNamesTheField) {
+TEST(StepMessages, DeclineCodeMapsToCardField) {
   struct Case {
     const char *refusal, *pointer;
   };
@@ -75,7 +75,7 @@ TEST(Steps, TheVaultsRefusalNamesTheField) {
   }
 }
 
-TEST(Steps, SuggestionsAreShownAsTheyCame) {
+TEST(StepMessages, SuggestionsAreConvertedToJson) {
   contracts::suggestions::SuggestReply reply;
   auto* book = reply.add_suggestions();
   book->set_book_id("emma");
@@ -88,7 +88,7 @@ TEST(Steps, SuggestionsAreShownAsTheyCame) {
   EXPECT_EQ(parsed->as_array().at(0).at("title").as_string(), "\"Emma\"");
 }
 
-TEST(Steps, AGiftsAddressIsCheckedToo) {
+TEST(StepMessages, ShippingAddressIsSentToCheckers) {
   CheckoutRequest request;
   const std::vector<orders::Line> lines;
   const base::Money total;
@@ -101,7 +101,7 @@ TEST(Steps, AGiftsAddressIsCheckedToo) {
   EXPECT_EQ(fraud_init(input, 0, "card", "intent", "").recipient_name(), "Rosa Lind");
 }
 
-TEST(Steps, NoMessageButTwoCarriesTheCard) {
+TEST(StepMessages, OnlyCheckCardAndTokeniseCarryCardNumber) {
   CheckoutRequest request;
   request.customer = {"Ada", "ada@example.org"};
   request.card = {"4242424242424242", 12, 2031, "739", "Ada"};
@@ -128,16 +128,16 @@ TEST(Steps, NoMessageButTwoCarriesTheCard) {
     EXPECT_TRUE(holds(tokenise(input, 0), secret));
   }
   EXPECT_TRUE(holds(check_card(input, 0), request.card.number));
-  EXPECT_FALSE(holds(check_card(input, 0), request.card.cvc)) << "its length is enough there";
+  EXPECT_FALSE(holds(check_card(input, 0), request.card.cvc)) << "only its length is sent";
 }
 
-TEST(InitReplies, OneWithoutACheckPassesNothingButItself) {
+TEST(InitReplies, ReplyWithoutCheckCompletesOnlyInit) {
   Facts facts;
   EXPECT_FALSE(read_init(contracts::verification::InitReply(), facts).with_first_check);
   EXPECT_FALSE(read_init(contracts::fraud::InitReply(), facts).with_first_check);
 }
 
-TEST(InitReplies, OneWithACheckHasItsVerdict) {
+TEST(InitReplies, ReplyWithCheckCarriesItsResult) {
   Facts facts;
   contracts::fraud::InitReply scored;
   scored.mutable_score()->set_verdict(contracts::fraud::VERDICT_REJECT);

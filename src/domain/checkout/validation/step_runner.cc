@@ -14,15 +14,15 @@
 namespace bookstore::checkout {
 namespace {
 
-// How a call ended, as its thread of gRPC tells it.
+// A finished call, passed from a gRPC thread to the checkout's thread.
 struct Ended {
   Step step;
-  bool others;  // its service has another instance
+  bool others;  // The service has more than one instance.
   absl::Status status;
-  std::function<StepResult(Facts&)> read;  // of an OK
+  std::function<StepResult(Facts&)> read;  // Set only if `status` is OK.
 };
 
-// As the policy names it.
+// Returns the service's name in the failure policy.
 std::string_view target_of(Step step) {
   switch (service_of(step)) {
     case Service::kVerification:
@@ -37,17 +37,20 @@ std::string_view target_of(Step step) {
   return "";
 }
 
-// With which a service's part of an order begins, at an instance that is chosen for it.
+// Returns true for a service's first step, at which an instance is chosen for the order.
 bool is_init(Step step) {
   return step == Step::kVerificationInit || step == Step::kFraudInit ||
          step == Step::kSuggestionsInit;
 }
 
-// Who corrects a slip has no second card.
+// Returns the card's HMAC, or "" for a mistyped number, so that correcting a typo does not count as
+// using a second card.
 std::string counted_card(const Keys& keys, std::string_view number) {
   return mistyped_card_number(number) ? "" : keys.card(number);
 }
 
+// Executes a StepGraph with RPCs. Only the call callbacks run on other threads, and they touch only
+// completions_.
 class Checks {
  public:
   Checks(Shared& shared, const ToCheck& order)
@@ -66,7 +69,7 @@ class Checks {
         calls_[static_cast<size_t>(step)]->cancel();
       }
       for (const Step step : duties.start) calls_[static_cast<size_t>(step)] = start(step);
-      if (duties.result.has_value()) break;  // nothing runs any more, so nobody writes to ended_
+      if (duties.result.has_value()) break;  // No call is in flight, so no callback can run.
       const Ended next = ended_.take();
       calls_[static_cast<size_t>(next.step)].reset();
       duties = plan_.on_finished(next.step, result_of(next));
@@ -79,12 +82,12 @@ class Checks {
  private:
   StepResult result_of(const Ended& ended) {
     if (ended.status.ok()) return ended.read(checked_.facts);
-    // After our own cancel it is no news; otherwise it is one more failure.
+    // CANCELLED is expected after our own cancellation. Otherwise it is a failure.
     if (absl::IsCancelled(ended.status) && plan_.stopping()) {
       return {StepResult::Kind::kCancelled};
     }
     const StepResult failure = read_failure(ended.status, ended.others);
-    // Who forgot the order is asked once more, and that is no reason for anything.
+    // A failure that leads to a restart is not recorded as the cause of a fallback.
     const bool for_good = failure.kind != StepResult::Kind::kLost ||
                           plan_.restarts(service_of(ended.step)) == Plan::kRestartsMax;
     if (for_good) {
@@ -98,12 +101,12 @@ class Checks {
     const orders::Held& held = order_.order;
     return {order_.request, held.lines, held.total, held.order_id.value,
             static_cast<uint32_t>(held.attempt), to_.clock.wall_ms(),
-            // Of an order that another customer's request began, nothing of theirs is told.
+            // Omit the customer id if a different customer created the order.
             order_.context.customer_id == held.customer.id ? order_.context.customer_id : ""};
   }
 
-  // When a step must have ended, so that those that need it have the least that they need. Its own
-  // time is the policy's, which rpc keeps to.
+  // Returns a deadline that leaves the mandatory later steps their minimum time. The RPC layer also
+  // applies the policy's timeout to the call.
   base::Deadline deadline_of(Step step) const {
     base::DurationMs kept_ms = 0;
     for (const Step later : Plan::needed_after(step))
@@ -120,9 +123,11 @@ class Checks {
                      {static_cast<uint32_t>(held.attempt), plan_.restarts(service_of(step))},
                      order_.recorder};
     options.traceparent = order_.context.traceparent;
-    // The card's vault is in the database; the checkers keep what an Init brought.
+    // Checkers keep the order's state in memory, so their calls are pinned. Payment's vault is in
+    // the database.
     if (service_of(step) != Service::kPayment) options.instance = instance_for(step, client);
-    options.idempotent = true;  // by order and epoch; a token without an order dies in the vault
+    // Safe to retry: calls are keyed by order and epoch, and unused card tokens expire.
+    options.idempotent = true;
     return client.call(method, request, std::move(options),
                        [this, step, read, others = client.peers().size() > 1](
                            absl::StatusOr<typename M::Reply> reply) {
@@ -135,7 +140,8 @@ class Checks {
                        });
   }
 
-  // All of a service's steps go where its Init went; when it begins anew, elsewhere if it can.
+  // Returns the instance that received the service's Init. A restart chooses a different one if
+  // possible.
   const std::string& instance_for(Step step, const rpc::Client& client) {
     std::string& instance = instances_[static_cast<size_t>(service_of(step))];
     if (!is_init(step)) return instance;
@@ -151,12 +157,13 @@ class Checks {
   const Runner::Services& to_;
   const Runner::Config& config_;
   const ToCheck& order_;
-  const std::shared_ptr<const resilience::FailurePolicy> policy_;  // the same to the order's end
+  // Fixed for the whole validation.
+  const std::shared_ptr<const resilience::FailurePolicy> policy_;
   Plan plan_;
   Checked checked_;
-  std::array<std::string, kServiceCount> instances_;  // their addresses, once an Init was sent
+  std::array<std::string, kServiceCount> instances_;  // Address per service, set by its Init.
   std::array<rpc::CallHandle, kStepCount> calls_;
-  base::Mailbox<Ended> ended_;  // once for each call that was started
+  base::Mailbox<Ended> ended_;  // Receives one entry per started call.
 };
 
 rpc::CallHandle Checks::start(Step step) {

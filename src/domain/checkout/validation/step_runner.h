@@ -14,26 +14,28 @@
 
 namespace bookstore::checkout {
 
-// An order that is to be checked, and who wants to know. References live as long as the checks.
+// The order to validate and its request. The references must stay valid during run_validation().
 struct ToCheck {
   const orders::Held& order;
   const CheckoutRequest& request;
   const RequestContext& context;
-  int32_t refusals = 0;  // verdicts under its key before this order
+  int32_t refusals = 0;  // Earlier business rejections under the same idempotency key.
   base::Deadline deadline;
   std::shared_ptr<causality::Recorder> recorder;
 };
 
+// The result of run_validation() and the data to store with the outcome.
 struct Checked {
   PlanResult result;
   Facts facts;
-  std::set<std::string> instances;  // of the checkers that were given the order
-  std::string silence;              // why steps without an answer had none
-  std::string policy_name;          // of the failure policy that it went by
+  std::set<std::string> instances;  // Checker instances that received the order.
+  std::string silence;  // The errors of failed steps, for operators.
+  std::string policy_name;  // The failure policy that was applied.
 };
 
-// Does what the plan says: eight calls at most, side by side where it lets them. The first refusal
-// cancels what runs at its server. Blocks until the last has ended, each by the deadline.
+// Executes the step graph (step_graph.h) for one order, running independent calls in parallel. The
+// first rejection cancels the calls in flight. Blocks until every call has finished, which is
+// bounded by the deadline.
 Checked check(Shared& shared, const ToCheck& order);
 
 }  // namespace bookstore::checkout

@@ -7,19 +7,21 @@
 
 namespace bookstore::base {
 
-// Values that any thread puts in and one thread waits for: how a function that blocks hears of what
-// it started. It may live on the stack of that function, which leaves when it has all its values.
+// An unbounded blocking queue with many producers and one consumer. A blocking function uses it to
+// collect the results of asynchronous calls. It may be a local variable of that function, and may
+// be destroyed as soon as the last value has been taken. Thread-safe.
 template <class T>
 class Mailbox {
  public:
   void put(T value) {
     const std::lock_guard lock(mutex_);
     values_.push_back(std::move(value));
-    // Under the lock: whoever takes the last value may end this mailbox at once.
+    // Notify under the lock, because the consumer may destroy the mailbox after taking this value.
     filled_.notify_one();
   }
 
-  // Waits without a limit: what was started must have one.
+  // Removes and returns the oldest value. Blocks without a timeout, so each producer must have its
+  // own deadline.
   T take() {
     std::unique_lock lock(mutex_);
     filled_.wait(lock, [this] { return !values_.empty(); });
@@ -29,7 +31,7 @@ class Mailbox {
   }
 
  private:
-  std::mutex mutex_;  // guards values_
+  std::mutex mutex_;  // Guards values_.
   std::condition_variable filled_;
   std::deque<T> values_;
 };

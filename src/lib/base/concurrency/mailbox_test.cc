@@ -9,9 +9,9 @@
 namespace bookstore::base {
 namespace {
 
-// Each round's mailbox ends as soon as its last value is taken, while who put it may still be in
-// put(): the sanitizers are the judge.
-TEST(Mailbox, MayEndWhenTheLastValueIsTaken) {
+// Destroys each mailbox right after its last value is taken, while a producer may still be inside
+// put(). Relies on the sanitizers to detect a use after free.
+TEST(Mailbox, CanBeDestroyedAfterLastTake) {
   constexpr int kRounds = 500;
   constexpr int kSenders = 4;
   for (int round = 0; round < kRounds; ++round) {
@@ -26,7 +26,7 @@ TEST(Mailbox, MayEndWhenTheLastValueIsTaken) {
   }
 }
 
-TEST(Mailbox, KeepsTheOrderOfOneSender) {
+TEST(Mailbox, PreservesOrderOfSingleProducer) {
   Mailbox<int> mailbox;
   mailbox.put(1);
   mailbox.put(2);

@@ -43,12 +43,13 @@ bool WorkerPool::add_thread() {
     threads_.emplace_back([this] {
       pthread_setname_np(pthread_self(), name_.substr(0, 15).c_str());
       if (niceness_ > 0) {
-        [[maybe_unused]] const int now = nice(niceness_);  // Linux: of this thread alone
+        // On Linux, this affects only the calling thread.
+        [[maybe_unused]] const int now = nice(niceness_);
       }
       run();
     });
   } catch (const std::system_error&) {
-    return false;  // the system's own limit: what we have must do
+    return false;  // The system's thread limit was reached. Continue with the existing threads.
   }
   ++free_;
   return true;
@@ -89,13 +90,14 @@ void WorkerPool::run() {
   std::unique_lock lock(mutex_);
   for (;;) {
     ready_.wait(lock, [this] { return stopping_ || !queue_.empty(); });
-    if (queue_.empty()) return;  // stopping, and everything queued has run
+    if (queue_.empty()) return;  // The pool is stopping and the queue is drained.
     std::function<void()> task = std::move(queue_.front());
     queue_.pop_front();
     --free_;
     lock.unlock();
     task();
-    task = nullptr;  // what it holds may take long to end, or ask this pool
+    // Destroy the captures outside the lock: their destructors may be slow or call this pool.
+    task = nullptr;
     lock.lock();
     ++free_;
   }

@@ -12,45 +12,50 @@
 
 namespace bookstore::base {
 
-// Threads that run tasks: made when a task finds none free, at most `threads_max`, and kept. Beyond
-// them up to `queue_capacity` tasks wait in line. Then try_submit says no and the caller sheds
-// load: nothing waits without a bound. Any thread may submit. The destructor runs what is queued,
-// then joins. With a niceness the threads give way to all others of the machine that have less.
+// A thread pool with a bounded queue. Threads are created on demand, up to `max_threads`, and run
+// until the pool stops. When all are busy, up to `queue_capacity` tasks wait; beyond that,
+// try_submit() fails and the caller must shed load. The destructor calls stop(). Thread-safe,
+// except for concurrent calls to stop().
 class WorkerPool {
  public:
+  // `name` is the thread name, truncated to 15 bytes. A positive `niceness` lowers the scheduling
+  // priority of the pool's threads (see nice(2)).
   WorkerPool(std::string name, size_t threads_max, size_t queue_capacity, int niceness = 0);
   ~WorkerPool();
   WorkerPool(const WorkerPool&) = delete;
   WorkerPool& operator=(const WorkerPool&) = delete;
 
-  // False when there is neither a thread nor room in the line, or stop() was called; the task is
-  // then not run.
+  // Schedules `task`. Returns false, without running it, if the pool is full or stopped.
   [[nodiscard]] bool try_submit(std::function<void()> task);
-  // Refuses new tasks, runs the queued ones, joins. Idempotent; not from a pool thread.
+  // Rejects new tasks, runs the queued ones and joins the threads. Idempotent. Must not be called
+  // from a pool thread.
   void stop();
 
   size_t queued() const;
   size_t threads() const;
-  size_t busy() const;  // of them, those with a task
+  size_t busy() const;  // Threads that are running a task.
   size_t threads_max() const { return threads_max_; }
+  // Returns the number of failed try_submit() calls so far.
   uint64_t refused() const;
 
  private:
   void run();
-  // False when there are enough, or the system gives no more. Under the lock.
+  // Starts a thread. Returns false at the thread limit or if creation fails. Requires mutex_.
   bool add_thread();
 
   const std::string name_;
   const size_t threads_max_;
   const size_t queue_capacity_;
   const int niceness_;
-  mutable std::mutex mutex_;  // guards what follows
+  mutable std::mutex mutex_;  // Guards the members below.
   std::condition_variable ready_;
   std::deque<std::function<void()>> queue_;
-  size_t free_ = 0;  // threads without a task; the first `free_` of the queue are as good as begun
+  // The first `idle_threads_` queued tasks are about to start, so they do not count against the
+  // queue capacity.
+  size_t free_ = 0;
   uint64_t refused_ = 0;
   bool stopping_ = false;
-  std::vector<std::thread> threads_;  // none is added once stopping_
+  std::vector<std::thread> threads_;  // Does not grow once stopping_ is set.
 };
 
 }  // namespace bookstore::base

@@ -10,7 +10,7 @@
 namespace bookstore::base {
 namespace {
 
-TEST(WorkerPool, AtTheLimitItSaysNoAndRunsWhatItTook) {
+TEST(WorkerPool, FullPoolRejectsNewTasksAndRunsAcceptedOnes) {
   std::atomic<int> ran{0};
   std::latch started(1), release(1);
   WorkerPool pool("test", 1, 2);
@@ -29,7 +29,7 @@ TEST(WorkerPool, AtTheLimitItSaysNoAndRunsWhatItTook) {
   EXPECT_EQ(ran, 3);
 }
 
-TEST(WorkerPool, ItsThreadsAloneGiveWayToOthers) {
+TEST(WorkerPool, NicenessAffectsOnlyPoolThreads) {
   const int ours = getpriority(PRIO_PROCESS, 0);
   int theirs = 0;
   {
@@ -40,12 +40,12 @@ TEST(WorkerPool, ItsThreadsAloneGiveWayToOthers) {
   EXPECT_EQ(getpriority(PRIO_PROCESS, 0), ours);
 }
 
-TEST(WorkerPool, MakesAThreadOnlyWhenNoneIsFree) {
+TEST(WorkerPool, CreatesThreadOnlyWhenNoneIsIdle) {
   WorkerPool pool("test", 3, 0);
   EXPECT_EQ(pool.threads(), 0u);
   for (int task = 0; task < 20; ++task) {
     std::latch ran(1);
-    while (!pool.try_submit([&] { ran.count_down(); })) {  // they are on their way back
+    while (!pool.try_submit([&] { ran.count_down(); })) {  // Retry until a thread is idle again.
     }
     ran.wait();
   }
@@ -60,8 +60,8 @@ TEST(WorkerPool, MakesAThreadOnlyWhenNoneIsFree) {
     }
   }
   busy.wait();
-  EXPECT_EQ(pool.threads(), 3u) << "all three run at once";
-  EXPECT_FALSE(pool.try_submit([] { FAIL() << "was refused"; }));
+  EXPECT_EQ(pool.threads(), 3u) << "three tasks must run concurrently";
+  EXPECT_FALSE(pool.try_submit([] { FAIL() << "a rejected task must not run"; }));
   release.count_down();
   pool.stop();
 }

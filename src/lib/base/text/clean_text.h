@@ -3,23 +3,24 @@
 #include <string>
 #include <string_view>
 
-// Text as people type and paste it, made into what they meant: phones add blanks, web pages and
-// word processors have no-break and zero-width characters, some keyboards write full-width digits.
-// Every field goes through one of these two before anything else looks at it. Bytes that are no
-// UTF-8 and control characters other than blanks are left as they are, for the reader to refuse.
+// Normalisation of typed or pasted user input. Phones add trailing spaces, web pages and word
+// processors insert no-break and zero-width characters, and some keyboards produce full-width
+// digits. Every input field passes through clean_text() or clean_code() before validation. Invalid
+// UTF-8 and control characters other than whitespace are preserved, so that validation rejects
+// them. Both functions are idempotent and thread-safe.
 namespace bookstore::base {
 
-// For what people read: names, streets, titles, notes. Any run of blanks (no-break, ideographic,
-// tabs, line ends) becomes one space, none is left at the ends. What cannot be seen goes, but for
-// the joiners between two characters: Persian, Indic scripts and emoji are spelt with them.
+// Normalises free text, such as names, streets, titles and notes. Trims Unicode whitespace and
+// collapses each inner run of it to one space. Removes invisible characters, but keeps zero-width
+// joiners and non-joiners between two characters, which Persian, Indic scripts and emoji need.
 std::string clean_text(std::string_view text);
 
-// For what machines compare: card numbers, postal codes, ISBNs, e-mail addresses, ids. As
-// clean_text, and no joiner stays, digits of other scripts and full-width characters become ASCII,
-// and whatever looks like a hyphen is one.
+// Normalises identifiers, such as card numbers, postal codes, ISBNs and e-mail addresses. Works
+// like clean_text(), but also removes all joiners and maps non-ASCII digits, full-width characters,
+// dashes and ideographic full stops to ASCII.
 std::string clean_code(std::string_view text);
 
-// ASCII's ten, whatever the locale.
+// Returns true for the ASCII digits, regardless of the locale.
 constexpr bool is_digit(char c) {
   return '0' <= c && c <= '9';
 }

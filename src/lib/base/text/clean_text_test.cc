@@ -5,19 +5,19 @@
 namespace bookstore::base {
 namespace {
 
-TEST(CleanText, BlanksOfAnyKindAreOneSpaceAndNoneAtTheEnds) {
+TEST(CleanText, CollapsesAndTrimsWhitespace) {
   EXPECT_EQ(clean_text("  Mara\u00a0Lind\t"), "Mara Lind");
   EXPECT_EQ(clean_text("Quay 7\r\n2nd floor"), "Quay 7 2nd floor");
   EXPECT_EQ(clean_text("\u3000東京都\u3000港区"), "東京都 港区");
   EXPECT_EQ(clean_text("\u00a0 \u2009"), "");
 }
 
-TEST(CleanText, WhatCannotBeSeenGoes) {
+TEST(CleanText, RemovesInvisibleCharacters) {
   EXPECT_EQ(clean_text("\ufeffAda\u200b Reader\u200e"), "Ada Reader");
   EXPECT_EQ(clean_text("Donau\u00addampf"), "Donaudampf");
 }
 
-TEST(CleanText, JoinersStayWhereTheySpell) {
+TEST(CleanText, KeepsJoinersOnlyBetweenCharacters) {
   const std::string_view persian = "می\u200cخواهم";
   EXPECT_EQ(clean_text(persian), persian);
   const std::string_view family = "👩\u200d👧";
@@ -26,25 +26,25 @@ TEST(CleanText, JoinersStayWhereTheySpell) {
   EXPECT_EQ(clean_text("Kim\u200c \u200dLee"), "Kim Lee");
 }
 
-TEST(CleanText, OtherControlsAndBrokenBytesAreLeftForTheReaderToRefuse) {
+TEST(CleanText, PreservesControlCharactersAndInvalidUtf8) {
   EXPECT_EQ(clean_text("a\x01"), "a\x01");
   EXPECT_EQ(clean_text("\xff\xc2"), "\xff\xc2");
 }
 
-TEST(CleanCode, DigitsOfAnyKeyboardAreDigits) {
+TEST(CleanCode, MapsNonAsciiDigitsToAscii) {
   EXPECT_EQ(clean_code("４２４２"), "4242");
   EXPECT_EQ(clean_code("٤٢٤٢ ۴۲۴۲ ४२४२"), "4242 4242 4242");
   EXPECT_EQ(clean_code("\u200b42\u200d42 "), "4242");
 }
 
-TEST(CleanCode, WhatLooksLikeAHyphenIsOne) {
+TEST(CleanCode, MapsDashesAndFullWidthPunctuationToAscii) {
   EXPECT_EQ(clean_code("978–0–7432"), "978-0-7432");
   EXPECT_EQ(clean_code("１００ー０００１"), "100-0001");
   EXPECT_EQ(clean_code("mara＠example。org"), "mara@example.org");
 }
 
-// Cleaning what is clean changes nothing: fields may be cleaned twice on their way.
-TEST(CleanText, TwiceIsOnce) {
+// A field may be normalised more than once while a request is processed.
+TEST(CleanText, IsIdempotent) {
   for (const std::string_view text :
        {" \u200b a \u200d\u200d b\u00a0", "x\u200d \u200cy", "１ー２ \xff", "\u200c\u200d"}) {
     EXPECT_EQ(clean_text(clean_text(text)), clean_text(text));

@@ -5,52 +5,53 @@
 
 #include "embedding/kernels/kernels.h"
 
-// Products of bytes: unsigned activations times signed weights, summed exactly in 32 bits. One
-// source (byte_kernels_impl.inc) for every instruction set, as in kernels.h; every one of them
-// gives the same sums.
+// int8 matrix multiplication kernels, used by byte_linear.h. They multiply uint8 activations by
+// int8 weights and accumulate exactly in int32. As in kernels.h, one source (byte_kernels_impl.inc)
+// is compiled per instruction set. All variants produce the same sums.
 namespace bookstore::embedding {
 
-// A quantised matrix [depth × columns]: value = byte · scale of its column. In panels of
-// kBytePanel columns, in which four rows of a column lie together: [panel][depth / 4][column][4].
-// Columns that fill the last panel are zeros.
+// Layout of ByteMatrix, a quantised [depth × columns] matrix with value = byte · column scale. It
+// is stored in panels of kBytePanel columns, with four consecutive rows of a column adjacent:
+// [panel][depth / 4][column][4]. The last panel is padded with zero columns.
 inline constexpr size_t kBytePanel = 64;
 inline constexpr size_t kByteGroup = 4;
 
 struct ByteMatrix {
   const int8_t* values;
-  size_t depth;         // a multiple of kRowWidthStep
-  size_t columns;       // a multiple of kRowWidthStep
-  const float* scales;  // a column
-  const int32_t* sums;  // a column: of its bytes
-  const float* bias;    // a column
-  const float* kept;    // [kept_count × columns]: rows that are not quantised
+  size_t depth;  // A multiple of kRowWidthStep.
+  size_t columns;  // A multiple of kRowWidthStep.
+  const float* scales;  // One per column.
+  const int32_t* sums;  // Sum of each column's bytes.
+  const float* bias;  // One per column.
+  const float* kept;  // [outlier_count × columns]: the rows that stay in fp32.
   size_t kept_count;
 };
 
-// Rows of activations: value = (byte - zero of its row) · scale of its row.
+// Quantised activations, with value = (byte - row zero point) · row scale.
 struct ByteRows {
   uint8_t* values;  // [rows × depth]
-  float* scales;    // a row
-  int32_t* zeros;   // a row
-  float* kept;      // [rows × kept_count]: values that are not quantised
+  float* scales;  // One per row.
+  int32_t* zeros;  // One per row.
+  float* kept;  // [rows × outlier_count]: the values that stay in fp32.
 };
 
-// Which columns of the source are kept as they are.
+// The input columns that are not quantised.
 struct KeptColumns {
   const size_t* columns;
   size_t count;
-  const float* mask;  // [depth]: 0 for these, 1 for all others
+  const float* mask;  // [depth]: 0 for outlier columns, 1 for all others.
 };
 
+// The kernels for one instruction set. All are thread-safe.
 struct ByteKernels {
   const char* name;
 
-  // Each row [depth] of `source` to bytes: its smallest value (or 0) becomes 0, its largest 255.
-  // All values are finite.
+  // Quantises each row of `source` asymmetrically: the row's range, extended to include 0, is
+  // mapped to 0..255. All values must be finite.
   void (*quantise)(const float* source, size_t rows, size_t depth, const KeptColumns& kept,
                    const ByteRows& out);
 
-  // destination[rows × columns] = after(source weights + bias).
+  // Computes destination[rows × columns] = post_op(source · weights + bias).
   void (*multiply)(const ByteRows& source, size_t rows, const ByteMatrix& weights, After after,
                    float* destination);
 };
@@ -61,7 +62,7 @@ extern const ByteKernels kAvx2ByteKernels;
 extern const ByteKernels kAvx512VnniByteKernels;
 #endif
 
-// The widest for this processor and BOOKSTORE_CPU_ISA (isa.h).
+// Returns the kernels for the widest instruction set that best_isa() allows.
 const ByteKernels& best_byte_kernels();
 
 }  // namespace bookstore::embedding

@@ -1,5 +1,6 @@
-// Compiled with KERNELS_LANES numbers of 32 bits in a vector, as KERNELS_TABLE; see byte_kernels.h.
-// Intrinsics are no inline functions in the sense of kernels.h: none of them is ever emitted alone.
+// Implements byte_kernels.h for vectors of KERNELS_LANES 32-bit elements and defines KERNELS_TABLE.
+// Including the intrinsics is safe despite the rule in kernels.h, because they are never emitted
+// out of line.
 #if defined(__x86_64__)
 #include <immintrin.h>
 #endif
@@ -31,7 +32,7 @@ inline void fetch_ahead(const int8_t* from) {
 }
 
 #if KERNELS_LANES == 16
-// Four unsigned bytes in each lane times four signed ones, added to the lane of `acc`.
+// Adds the dot product of four unsigned and four signed bytes to each lane of `acc`.
 inline IntVector add_products(IntVector acc, IntVector left, IntVector right) {
   return (IntVector)_mm512_dpbusd_epi32((__m512i)acc, (__m512i)left, (__m512i)right);
 }
@@ -56,8 +57,8 @@ inline void accumulate(const uint8_t* rows, size_t depth, const int8_t* panel,
   }
 }
 #else
-// maddubs would be the short way, but adds pairs in 16 bits, where 2 · 255 · 127 is too large: so
-// the even and the odd bytes of a group become numbers of 16 bits, whose products are added in 32.
+// maddubs would be shorter, but it adds pairs in 16 bits, where 2 · 255 · 127 saturates. Instead,
+// the even and odd bytes of a group are widened to 16 bits and their products are added in 32 bits.
 typedef int16_t ShortVector __attribute__((vector_size(KERNELS_LANES * 4)));
 
 inline IntVector add_pairs(IntVector acc, IntVector a, IntVector b) {
@@ -70,16 +71,16 @@ inline IntVector add_pairs(IntVector acc, IntVector a, IntVector b) {
 #endif
 }
 
-// So many bytes of each row are taken apart at a time, once for all columns of the tile.
-constexpr size_t kApart = 384;
+// Number of bytes per row that are widened at a time, once for all columns of the tile.
+constexpr size_t kWidenBytes = 384;
 
 template <size_t kRows, size_t kVectors, bool kAhead>
 inline void accumulate(const uint8_t* rows, size_t depth, const int8_t* panel,
                        IntVector (&acc)[kRows][kVectors]) {
-  IntVector sum[kRows][kVectors] = {};  // of its own, or each step would write `acc` back
-  alignas(kCacheLine) int even[kRows][kApart / kByteGroup], odd[kRows][kApart / kByteGroup];
-  for (size_t from = 0; from < depth; from += kApart) {
-    const size_t count = (depth - from < kApart ? depth - from : kApart) / kByteGroup;
+  IntVector sum[kRows][kVectors] = {};  // Local, or every step would store to `acc`.
+  alignas(kCacheLine) int even[kRows][kWidenBytes / kByteGroup], odd[kRows][kWidenBytes / kByteGroup];
+  for (size_t from = 0; from < depth; from += kWidenBytes) {
+    const size_t count = (depth - from < kWidenBytes ? depth - from : kWidenBytes) / kByteGroup;
     for (size_t r = 0; r < kRows; ++r) {
       const uint8_t* row = rows + r * depth + from;
       size_t i = 0;
@@ -151,7 +152,8 @@ struct Product {
     }
   }
 
-  // Σ (byte - zero) · weight = acc - zero · Σ weight, then the scales, the bias and what was kept.
+  // Dequantises with Σ (byte - zero) · weight = acc - zero · Σ weight, then applies the scales and
+  // adds the bias and the outlier columns.
   void finish(IntVector acc, size_t row, size_t column) const {
     const IntVector sum = acc - source.zeros[row] * load_bytes(weights.sums + column);
     const Vector scale = source.scales[row] * load(weights.scales + column);
@@ -194,7 +196,7 @@ void quantise_row(const float* row, size_t depth, const float* mask, uint8_t* ou
   const float inverse = 1.0f / scale;
   zero = static_cast<int32_t>(0.5f - low * inverse);
   const float offset = static_cast<float>(zero);
-  constexpr float kRound = 12582912.0f;  // as in exp_vector
+  constexpr float kRound = 12582912.0f;  // See exp_vector().
   for (size_t i = 0; i < depth; i += kLanes) {
     const Vector value = load(row + i) * load(mask + i) * inverse + offset;
     const Vector inside = larger(smaller(value, splat(255.0f)), Vector{});

@@ -21,8 +21,8 @@ std::vector<const ByteKernels*> runnable_byte_kernels() {
   return result;
 }
 
-// Scales of 1 and no bias, so that the product is the integer sum itself.
-TEST(ByteKernels, SumsAreExactAlsoOfTheLargestBytes) {
+// With scales of 1 and no bias, the output equals the integer sum.
+TEST(ByteKernels, SumsAreExactIncludingExtremeValues) {
   constexpr size_t kDepth = 48, kColumns = 112;
   std::mt19937 engine(5);
   for (const bool extreme : {false, true}) {
@@ -67,7 +67,7 @@ TEST(ByteKernels, SumsAreExactAlsoOfTheLargestBytes) {
   }
 }
 
-TEST(ByteKernels, BytesAreWithinHalfAStepOfTheirNumbers) {
+TEST(ByteKernels, QuantisationErrorIsWithinHalfStep) {
   constexpr size_t kDepth = 64, kKept = 9;
   const size_t kept_columns[] = {kKept};
   std::vector<float> mask(kDepth, 1);
@@ -75,7 +75,7 @@ TEST(ByteKernels, BytesAreWithinHalfAStepOfTheirNumbers) {
   for (const ByteKernels* kernels : runnable_byte_kernels()) {
     for (uint32_t seed = 0; seed < 300; ++seed) {
       auto row = random_floats(kDepth, seed, std::pow(10.0f, float(seed % 9) - 4));
-      // All below 0, all above, all nothing, or as they come.
+      // Covers all-negative, all-positive, all-zero and mixed rows.
       for (float& value : row) {
         value = seed % 4 == 0 ? -std::abs(value) : seed % 4 == 1 ? std::abs(value) : value;
         if (seed % 50 == 3) value = 0;
@@ -87,11 +87,12 @@ TEST(ByteKernels, BytesAreWithinHalfAStepOfTheirNumbers) {
       kernels->quantise(row.data(), 1, kDepth, {kept_columns, 1, mask.data()},
                         {bytes.data(), &scale, &zero, &kept});
       EXPECT_EQ(kept, row[kKept]);
-      EXPECT_EQ(bytes[kKept], zero) << "a kept column is 0 for the others";
+      EXPECT_EQ(bytes[kKept], zero) << "an outlier column must quantise to the zero point";
       ASSERT_TRUE(zero >= 0 && zero <= 255) << zero;
       for (size_t i = 0; i < kDepth; ++i) {
         if (i == kKept) continue;
-        // One step at the edge, where zero itself was rounded.
+        // The error can reach a full step at the ends of the range, because the zero point is
+        // rounded too.
         ASSERT_NEAR((bytes[i] - zero) * scale, row[i], scale * 1.001)
             << kernels->name << ' ' << seed << ' ' << i;
         if (bytes[i] != 0 && bytes[i] != 255) {

@@ -50,7 +50,7 @@ class ByteLinear final : public Linear {
   std::string implementation() const override { return absl::StrCat("int8 ", kernels_.name); }
 
  private:
-  // One output's weights: the largest becomes ±127.
+  // Quantises the weights of one output symmetrically; the largest magnitude becomes ±127.
   void quantise(size_t out, const float* weight) {
     float largest = 0;
     for (size_t in = 0; in < shape_.in; ++in) {
@@ -70,7 +70,7 @@ class ByteLinear final : public Linear {
 
   const Shape shape_;
   const ByteKernels& kernels_ = best_byte_kernels();
-  int8_t* const values_;  // in the arena
+  int8_t* const values_;  // Owned by the arena.
   std::vector<float> scales_;
   std::vector<int32_t> sums_;
   const std::vector<float> bias_;

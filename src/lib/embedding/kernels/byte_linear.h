@@ -9,10 +9,11 @@
 
 namespace bookstore::embedding {
 
-// In bytes: weights are quantised here once, with a scale for each output; activations at each run,
-// with a scale and a zero for each row. Columns of the source named in `kept` stay in fp32 on both
-// sides: a few whose activations are so large that the others would lose their bits beside them.
-// Arguments as of make_float_linear.
+// Creates an int8 linear layer with dynamic quantisation. Weights are quantised once, with one
+// scale per output. Activations are quantised on each run, with one scale and zero point per row.
+// The input columns listed in `outliers`, and their weights, stay in fp32, because their large
+// activations would reduce the precision of all other columns. The other parameters are as for
+// make_float_linear().
 std::unique_ptr<const Linear> make_byte_linear(const Linear::Shape& shape,
                                                std::span<const float> weight,
                                                std::span<const float> bias,

@@ -22,12 +22,13 @@ using Dims = dnnl::memory::dims;
 using Layout = dnnl::memory::format_tag;
 constexpr auto kFloat = dnnl::memory::data_type::f32;
 
-// The shape that decides the layout of the weights; the layout is then used for every row count.
+// Row count for which oneDNN selects the weight layout. That layout is then used for all row
+// counts.
 constexpr size_t kLayoutRows = 256;
 
-// oneDNN would fork a team of OpenMP threads beside the pool that called us. Its runtime is asked
-// by name, because which one it is (libgomp, libomp) is oneDNN's choice, not ours. The setting
-// belongs to the calling thread.
+// Prevents oneDNN from starting OpenMP threads in addition to the caller's thread pool. The
+// function is looked up with dlsym() because oneDNN determines which runtime is linked (libgomp or
+// libomp). The setting is per thread.
 void use_one_thread() {
   using SetThreads = void (*)(int);
   static const auto set_threads =
@@ -45,7 +46,7 @@ dnnl::primitive_attr attributes(After after) {
   if (after == After::kAddToDestination) post_ops.append_sum(1);
   dnnl::primitive_attr attributes;
   attributes.set_post_ops(post_ops);
-  // With our scratchpad two threads may run one primitive at once.
+  // A user-provided scratchpad lets several threads run one primitive concurrently.
   attributes.set_scratchpad_mode(dnnl::scratchpad_mode::user);
   return attributes;
 }
@@ -76,9 +77,9 @@ void reorder(dnnl::memory from, dnnl::memory to) {
   stream.wait();
 }
 
-// How wide the panels of this layout are (kernels.h), or nothing when it is another kind, such as
-// the plain matrix. oneDNN's two versions describe layouts in different ways, so weights with their
-// own numbers are reordered, and where each number lands is looked up.
+// Returns the panel width if `layout` is that of PanelMatrix (kernels.h), or nullopt for any other
+// layout, such as a plain matrix. oneDNN 2 and 3 describe layouts differently, so this reorders a
+// matrix of element indices and inspects where each one ends up.
 std::optional<size_t> panel_of(const Linear::Shape& shape, const dnnl::memory::desc& layout) {
   constexpr size_t kExactMax = size_t{1} << std::numeric_limits<float>::digits;
   if (shape.in * shape.out > kExactMax) return std::nullopt;
@@ -109,7 +110,7 @@ class FloatLinear final : public Linear {
         panels_{static_cast<const float*>(weights_.get_data_handle()), shape.in, shape.out, panel},
         bias_(bias.begin(), bias.end()),
         implementation_(liked.impl_info_str()) {
-    // [out × in] as it lies in the file is the transposed [in × out].
+    // The file's row-major [out × in] matrix is a column-major [in × out] matrix.
     reorder({matrix(shape.in, shape.out, Layout::ba), cpu(), data(weight.data())}, weights_);
   }
 
@@ -157,10 +158,10 @@ class FloatLinear final : public Linear {
   const Shape shape_;
   const Kernels& kernels_ = best_kernels();
   const dnnl::memory weights_;
-  const PanelMatrix panels_;  // the same weights, for our kernel
+  const PanelMatrix panels_;  // A view of weights_ for Kernels::multiply.
   const std::vector<float> bias_;
   const std::string implementation_;
-  mutable std::mutex mutex_;  // guards prepared_; its entries are never removed or changed
+  mutable std::mutex mutex_;  // Guards prepared_. Entries are never removed or changed.
   mutable std::map<size_t, Prepared> prepared_;
 };
 
@@ -179,7 +180,7 @@ absl::StatusOr<std::unique_ptr<const Linear>> make_float_linear(const Linear::Sh
     return std::make_unique<const FloatLinear>(shape, weight, bias, arena, liked, *panel);
   } catch (const dnnl::error& error) {
     return absl::InternalError(
-        absl::StrCat("oneDNN refuses a ", shape.in, " by ", shape.out, " matrix: ", error.what()));
+        absl::StrCat("oneDNN failed on a ", shape.in, " by ", shape.out, " matrix: ", error.what()));
   }
 }
 

@@ -9,17 +9,17 @@
 
 namespace bookstore::embedding {
 
-// In fp32. The only file that knows oneDNN (2.6 and 3.x).
+// fp32 linear layer. This is the only module that uses oneDNN (2.6 and 3.x).
 //
-// The weights are reordered once into the layout that oneDNN likes on this processor. Rows go to
-// oneDNN in blocks of kFloatBlockRows; the rest, and with it every short query, goes to our own
-// kernel, which reads the same weights and is faster there (docs/adr/0014). Blocks also bound
-// how many primitives there are: one for each number of blocks, made at its first use. Where oneDNN
-// likes no layout that our kernel can read, all rows go to ours (panel_linear.h).
+// The weights are reordered once into oneDNN's preferred layout for this CPU. oneDNN multiplies
+// whole blocks of kFloatBlockRows rows. The remaining rows, and therefore all short queries, use
+// the kernel in kernels.h, which reads the same weights and is faster for few rows (docs/adr/0014).
+// Blocking also bounds the number of oneDNN primitives: one per block count, created on first use.
+// If that kernel cannot read oneDNN's layout, panel_linear.h handles all rows.
 inline constexpr size_t kFloatBlockRows = 64;
 
-// `weight` is [out × in], `bias` is [out]; the caller's copies are not needed afterwards. The
-// layer's own weights lie in `arena`, which must outlive it. Internal when oneDNN refuses.
+// Creates the layer. `weight` is [out × in] and `bias` is [out]; both are copied. The weights are
+// stored in `arena`, which must outlive the layer. Returns Internal if oneDNN reports an error.
 absl::StatusOr<std::unique_ptr<const Linear>> make_float_linear(const Linear::Shape& shape,
                                                                 std::span<const float> weight,
                                                                 std::span<const float> bias,

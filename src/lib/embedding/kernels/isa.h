@@ -2,14 +2,16 @@
 
 namespace bookstore::embedding {
 
-// Instruction sets that our kernels are compiled for, narrowest first. kAvx512Vnni adds products of
-// bytes to what kAvx512 has.
+// Instruction sets that the kernels are compiled for, narrowest first. kAvx512Vnni adds int8 dot
+// products to kAvx512.
 enum class Isa { kBaseline, kAvx2, kAvx512, kAvx512Vnni };
 
-// The widest that this processor has, and not wider than BOOKSTORE_CPU_ISA (baseline, avx2, avx512,
-// avx512_vnni; anything else is ignored) says: for tests and measurements of narrower machines.
-// Read once. oneDNN has a switch of its own, ONEDNN_MAX_CPU_ISA.
+// Returns the widest instruction set that this CPU supports, capped by the environment variable
+// BOOKSTORE_CPU_ISA (baseline, avx2, avx512 or avx512_vnni; other values are ignored). The cap is
+// for tests and benchmarks, and is read once. oneDNN has its own cap, ONEDNN_MAX_CPU_ISA.
+// Thread-safe.
 Isa best_isa();
+// Returns true if `isa` is not wider than best_isa().
 bool runs(Isa isa);
 
 }  // namespace bookstore::embedding

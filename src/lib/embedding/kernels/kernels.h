@@ -2,13 +2,15 @@
 
 #include <cstddef>
 
-// The parts of the encoder that oneDNN's matmul does not do, or does slowly. One source
-// (kernels_impl.inc) is compiled once for each instruction set; best_kernels() takes the widest
-// that this processor has. This header and the .inc include nothing with inline functions: the
-// linker might otherwise keep a copy of one that was compiled for a wider instruction set.
+// fp32 SIMD kernels for the encoder operations that oneDNN's matmul does not cover or is slow at.
+// One source (kernels_impl.inc) is compiled per instruction set, and best_kernels() selects at run
+// time.
+//
+// This header and the .inc files must not include headers with inline functions. The linker could
+// otherwise keep a copy that was compiled for an instruction set that the CPU lacks.
 namespace bookstore::embedding {
 
-// Widths that the kernels need: a head is a multiple of the first, a row of the second.
+// Attention head widths must be a multiple of kHeadWidthStep, and row widths of kRowWidthStep.
 inline constexpr size_t kHeadWidthStep = 32;
 inline constexpr size_t kRowWidthStep = 16;
 
@@ -18,47 +20,49 @@ struct AttentionShape {
   size_t head_width;
 };
 
-// Floats of scratch that attention() needs.
+// Returns the number of floats of scratch space that attention() needs.
 constexpr size_t attention_scratch(size_t tokens, size_t head_width) {
   const size_t padded = (tokens + 31) / 32 * 32;
   return padded * (head_width + 8);
 }
 
-// What happens to a product before it is stored.
+// Operation applied to the result of a matrix multiplication before it is stored.
 enum class After { kNothing, kGelu, kAddToDestination };
 
-// A matrix [depth × columns] in panels: `panel` columns of all rows lie together, row after row.
-// The last panel may be wider than the columns that are left.
+// A [depth × columns] matrix split into panels of `panel` columns. Each panel is stored
+// contiguously in row-major order. The last panel may be padded.
 struct PanelMatrix {
   const float* values;
   size_t depth;
-  size_t columns;  // a multiple of kRowWidthStep
-  size_t panel;    // a multiple of kRowWidthStep
+  size_t columns;  // A multiple of kRowWidthStep.
+  size_t panel;  // A multiple of kRowWidthStep.
 };
 
+// The kernels for one instruction set. All are thread-safe.
 struct Kernels {
   const char* name;
-  size_t panel;  // of the weights that `multiply` likes best
+  size_t panel;  // Preferred panel width for `multiply`.
 
-  // destination[rows × columns] = after(source[rows × depth] weights + bias). With few rows
-  // the time is that of reading the weights once: they are fetched ahead of their use, and what
-  // lies behind them in memory too, as that is what is used next.
+  // Computes destination[rows × columns] = post_op(source[rows × depth] · weights + bias). With few
+  // rows, reading the weights dominates the time, so they are prefetched. The prefetch continues
+  // past their end, where the next layer's weights are stored.
   void (*multiply)(const float* source, size_t rows, const PanelMatrix& weights, const float* bias,
                    After after, float* destination);
 
-  // softmax(Q Kᵀ / √head_width) V of one text. A row of `qkv` is [Q of all heads | K | V], rows lie
-  // one after another; a row of `out` is all heads.
+  // Computes softmax(Q Kᵀ / √head_width) V for one text. Each row of `qkv` is [Q | K | V] for all
+  // heads, and rows are contiguous. Each row of `out` is the concatenation of all heads.
   void (*attention)(const float* qkv, const AttentionShape& shape, float* scratch, float* out);
 
-  // Each row to mean 0 and variance 1, then times weight plus bias; in place.
+  // Normalises each row in place to mean 0 and variance 1, then applies `weight` and `bias`.
   void (*layer_norm)(float* rows, size_t row_count, size_t width, const float* weight,
                      const float* bias, float epsilon);
 
-  // x Φ(x) of each of `count` values (a multiple of 16), in place; at most 5e-7 · max(1, |x|) off.
+  // Computes x Φ(x) in place for `count` values (a multiple of 16). The error is at most 5e-7 ·
+  // max(1, |x|).
   void (*gelu)(float* values, size_t count);
 
-  // e to each of `count` values (a multiple of 16), none above 0; for tests. At most 2e-7 off,
-  // relatively; 0 below -87.
+  // Computes exp(x) in place for `count` non-positive values (a multiple of 16). The relative error
+  // is at most 2e-7, and the result is 0 below -87. Exposed for tests.
   void (*exp_of_negative)(float* values, size_t count);
 };
 
@@ -68,7 +72,7 @@ extern const Kernels kAvx2Kernels;
 extern const Kernels kAvx512Kernels;
 #endif
 
-// The widest for this processor and isa_limit() (isa.h).
+// Returns the kernels for the widest instruction set that best_isa() (isa.h) allows.
 const Kernels& best_kernels();
 
 }  // namespace bookstore::embedding

@@ -1,5 +1,5 @@
-// Compiled with KERNELS_LANES floats in a vector, as KERNELS_TABLE; see kernels.h for the contract
-// and for why nothing else may be included here.
+// Implements kernels.h for vectors of KERNELS_LANES floats and defines KERNELS_TABLE. Do not
+// include other headers here; kernels.h explains why.
 #include "embedding/kernels/kernels.h"
 
 namespace bookstore::embedding {
@@ -7,7 +7,7 @@ namespace {
 
 #include "embedding/kernels/vectors.inc"
 
-// Products are computed in tiles of rows × vectors that live in registers.
+// Matrix products are computed in tiles of rows × vectors that fit in registers.
 constexpr size_t kTileRows = KERNELS_TILE_ROWS;
 constexpr size_t kTileVectors = KERNELS_TILE_VECTORS;
 constexpr size_t kAttentionRows = KERNELS_ATTENTION_ROWS;
@@ -17,8 +17,8 @@ constexpr size_t kPanel = kTileColumns < kRowWidthStep ? kRowWidthStep : kTileCo
 static_assert(kPanel % kRowWidthStep == 0);
 static_assert(kHeadWidthStep % (kAttentionVectors * kLanes) == 0 && kRowWidthStep % kLanes == 0);
 
-// acc = a[kRows × depth] b[depth × kVectors vectors]. With kAhead, what lies as far behind b as b is
-// long is fetched, once in kRows or more uses.
+// Computes acc = a[kRows × depth] · b[depth × kVectors vectors]. If kAhead is set, also prefetches
+// the block that follows b in memory. Only the first tile of a column block sets it.
 template <size_t kRows, size_t kVectors, bool kAhead>
 inline void accumulate(const float* a, size_t a_stride, const float* b, size_t b_stride,
                        size_t depth, Vector (&acc)[kRows][kVectors]) {
@@ -89,7 +89,7 @@ void multiply(const float* source, size_t rows, const PanelMatrix& weights, cons
                                            weights.columns, weights.panel);
 }
 
-// c[rows × columns] = a[rows × depth] b[depth × columns] · scales, for attention.
+// Computes c[rows × columns] = a[rows × depth] · b[depth × columns], scaled per row, for attention.
 template <size_t kRows>
 inline void multiply_attention(const float* a, size_t a_stride, const float* b, size_t b_stride,
                                size_t depth, size_t columns, const float* scales, float* c,
@@ -107,7 +107,8 @@ inline void multiply_attention(const float* a, size_t a_stride, const float* b, 
   }
 }
 
-// scores[0, tokens) to weights; what is between tokens and padded becomes 0. Returns 1 / their sum.
+// Replaces scores[0, tokens) with unnormalised softmax weights and zeroes scores[tokens, padded).
+// Returns the reciprocal of their sum.
 inline float softmax(float* scores, size_t tokens, size_t padded) {
   for (size_t i = tokens; i < padded; ++i) scores[i] = -__builtin_inff();
   Vector largest_of = load(scores);
@@ -123,15 +124,15 @@ inline float softmax(float* scores, size_t tokens, size_t padded) {
   return 1.0f / sum(total);
 }
 
-// One head of one text; the keys are transposed already: [head_width × padded].
+// One attention head of one text. `keys` is already transposed to [head_width × padded].
 struct Head {
   const float* q;
   const float* keys;
   const float* v;
-  size_t stride;  // of q and v
+  size_t stride;  // Row stride of q and v.
   size_t tokens, padded, head_width;
   float scale;
-  float* scores;  // scratch, [kAttentionRows × padded]
+  float* scores;  // Scratch space, [kAttentionRows × padded].
   float* out;
   size_t out_stride;
 };

@@ -21,7 +21,7 @@ std::vector<const Kernels*> runnable_kernels() {
   return result;
 }
 
-// Attention as the paper writes it, in double.
+// Reference implementation of scaled dot-product attention in double precision.
 std::vector<double> plain_attention(const std::vector<float>& qkv, const AttentionShape& shape) {
   const size_t width = shape.heads * shape.head_width;
   std::vector<double> out(shape.tokens * width);
@@ -49,7 +49,7 @@ std::vector<double> plain_attention(const std::vector<float>& qkv, const Attenti
   return out;
 }
 
-TEST(Kernels, AttentionIsThePapersAtEveryLength) {
+TEST(Kernels, AttentionMatchesReferenceForAllLengths) {
   for (const Kernels* kernels : runnable_kernels()) {
     for (const size_t tokens : {1, 2, 3, 4, 5, 31, 32, 33, 64, 65, 256}) {
       for (const size_t head_width : {32, 64}) {
@@ -67,7 +67,7 @@ TEST(Kernels, AttentionIsThePapersAtEveryLength) {
   }
 }
 
-TEST(Kernels, LargeScoresDoNotOverflow) {
+TEST(Kernels, AttentionDoesNotOverflowOnLargeScores) {
   for (const Kernels* kernels : runnable_kernels()) {
     const AttentionShape shape{5, 1, 32};
     const auto qkv = random_floats(5 * 96, 3, 1000);
@@ -77,7 +77,7 @@ TEST(Kernels, LargeScoresDoNotOverflow) {
   }
 }
 
-TEST(Kernels, LayerNormGivesMeanAndSpread) {
+TEST(Kernels, LayerNormMatchesReference) {
   constexpr size_t kRows = 3, kWidth = 384;
   for (const Kernels* kernels : runnable_kernels()) {
     auto rows = random_floats(kRows * kWidth, 1, 10);
@@ -99,7 +99,7 @@ TEST(Kernels, LayerNormGivesMeanAndSpread) {
   }
 }
 
-TEST(Kernels, ExpIsAsExactAsItSays) {
+TEST(Kernels, ExpMeetsDocumentedErrorBound) {
   for (const Kernels* kernels : runnable_kernels()) {
     double worst = 0;
     for (float first = 0; first > -86.9f; first -= 0.37f) {
@@ -119,7 +119,7 @@ TEST(Kernels, ExpIsAsExactAsItSays) {
   }
 }
 
-TEST(Kernels, GeluIsAsExactAsItSays) {
+TEST(Kernels, GeluMeetsDocumentedErrorBound) {
   for (const Kernels* kernels : runnable_kernels()) {
     double worst = 0;
     std::vector<float> values(1 << 16);
@@ -144,7 +144,7 @@ TEST(Kernels, GeluIsAsExactAsItSays) {
   }
 }
 
-TEST(Kernels, MultiplyReadsPanelsOfEveryWidthAndLeavesTheRestAlone) {
+TEST(Kernels, MultiplyHandlesAllPanelWidthsAndStaysInBounds) {
   constexpr size_t kDepth = 32, kColumns = 176;
   const auto weight = random_floats(kDepth * kColumns, 1), bias = random_floats(kColumns, 2);
   for (const size_t panel : {16, 48, 64, 176}) {

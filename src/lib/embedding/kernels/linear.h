@@ -8,8 +8,8 @@
 
 namespace bookstore::embedding {
 
-// y = after(x Wᵀ + b), for matrices of rows, in one precision or another. Immutable; any thread,
-// and the calling thread does all the work.
+// Interface of the encoder's linear layers: y = post_op(x Wᵀ + b) on row-major matrices,
+// implemented in fp32 and int8. Immutable and thread-safe. Computes on the calling thread only.
 class Linear {
  public:
   struct Shape {
@@ -17,14 +17,15 @@ class Linear {
     size_t out;
     After after;
   };
-  // Memory that a run may need beside its arguments; kept by the caller for the next.
+  // Working memory that run() resizes as needed. The caller keeps it for reuse.
   using Scratch = std::vector<float>;
 
   virtual ~Linear() = default;
 
+  // Computes `destination` [rows × out] from `source` [rows × in].
   virtual void run(const float* source, size_t rows, float* destination,
                    Scratch& scratch) const = 0;
-  // What computes it, for the log: "brg:avx512_core", "int8 avx512_vnni".
+  // Returns the implementation's name for logging, such as "brg:avx512_core" or "int8 avx512_vnni".
   virtual std::string implementation() const = 0;
 };
 

@@ -28,7 +28,7 @@ void expect_the_product(const Linear& linear, After after, const std::vector<flo
   }
 }
 
-TEST(FloatLinear, IsTheProductForEveryRowCountAndAfter) {
+TEST(FloatLinear, MatchesReferenceForAllRowCountsAndPostOps) {
   const auto weight = random_floats(kIn * kOut, 1), bias = random_floats(kOut, 2);
   WeightArena arena(1 << 20);
   for (const auto after : {After::kNothing, After::kGelu, After::kAddToDestination}) {
@@ -38,8 +38,8 @@ TEST(FloatLinear, IsTheProductForEveryRowCountAndAfter) {
   }
 }
 
-// On most processors make_float_linear takes the other one.
-TEST(PanelLinear, IsTheProductForEveryRowCountAndAfter) {
+// Tested directly because make_float_linear() selects oneDNN on most CPUs.
+TEST(PanelLinear, MatchesReferenceForAllRowCountsAndPostOps) {
   const auto weight = random_floats(kIn * kOut, 1), bias = random_floats(kOut, 2);
   WeightArena arena(1 << 20);
   for (const auto after : {After::kNothing, After::kGelu, After::kAddToDestination}) {
@@ -48,8 +48,8 @@ TEST(PanelLinear, IsTheProductForEveryRowCountAndAfter) {
   }
 }
 
-// What int8 may be off: half a step of each activation and of each weight, in every term.
-TEST(ByteLinear, IsTheProductUpToHalfAStepOfEachNumber) {
+// The error bound allows half a quantisation step for the activation and the weight of every term.
+TEST(ByteLinear, MatchesReferenceWithinQuantisationError) {
   const auto weight = random_floats(kIn * kOut, 1), bias = random_floats(kOut, 2);
   WeightArena arena(1 << 20);
   Linear::Scratch scratch;
@@ -66,13 +66,13 @@ TEST(ByteLinear, IsTheProductUpToHalfAStepOfEachNumber) {
         ASSERT_NEAR(destination[i], wanted[i], off_max) << rows << ' ' << i;
         squares += std::pow(destination[i] - wanted[i], 2);
       }
-      // Errors are as often up as down: in the mean they are far below that bound.
+      // Rounding errors mostly cancel, so the RMS error is far below the bound.
       EXPECT_LE(std::sqrt(squares / double(wanted.size())), off_max / 10) << rows;
     }
   }
 }
 
-TEST(ByteLinear, AKeptColumnDoesNotTakeTheOthersBits) {
+TEST(ByteLinear, OutlierColumnPreservesPrecisionOfOtherColumns) {
   constexpr size_t kRows = 4, kHuge = 17;
   auto weight = random_floats(kIn * kOut, 1), bias = random_floats(kOut, 2);
   auto source = random_floats(kRows * kIn, 3);

@@ -7,7 +7,7 @@
 namespace bookstore::embedding {
 namespace {
 
-// So many rows go through all columns before the next: they stay in the second cache meanwhile.
+// Rows are multiplied in blocks of this size, so that a block stays in the L2 cache.
 constexpr size_t kBlockRows = 96;
 
 class PanelLinear final : public Linear {
@@ -28,7 +28,7 @@ class PanelLinear final : public Linear {
   std::string implementation() const override { return absl::StrCat("panels of ", panels_.panel); }
 
  private:
-  // The file's [out × in] as kernels.h says.
+  // Copies the [out × in] weights into the arena in the layout of PanelMatrix.
   static const float* into_panels(const Shape& shape, std::span<const float> weight, size_t panel,
                                   WeightArena& arena) {
     const size_t panels = (shape.out + panel - 1) / panel;

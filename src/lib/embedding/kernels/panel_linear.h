@@ -8,9 +8,10 @@
 
 namespace bookstore::embedding {
 
-// In fp32 by our own kernel for any number of rows. Arguments as of make_float_linear, which takes
-// this where oneDNN has no layout of its own for the weights: there it reads the plain matrix,
-// across whose long rows no processor fetches ahead, and is slower (docs/adr/0014).
+// Creates an fp32 linear layer that uses Kernels::multiply for all row counts. make_float_linear(),
+// which has the same parameters, falls back to it if oneDNN offers no panel layout. oneDNN would
+// then read the plain matrix, whose long strides defeat hardware prefetching, and be slower
+// (docs/adr/0014).
 std::unique_ptr<const Linear> make_panel_linear(const Linear::Shape& shape,
                                                 std::span<const float> weight,
                                                 std::span<const float> bias, WeightArena& arena);

@@ -5,13 +5,13 @@
 
 namespace bookstore::embedding {
 
-// Of the linear layers' products. Attention, LayerNorm, softmax and GELU are fp32 always.
+// Numeric precision of the linear layers. Attention, LayerNorm, softmax and GELU always use fp32.
 enum class Precision {
-  kFloat32,  // the reference's vectors
-  kInt8,     // twice as fast or more; cosine to them above 0.99 in the mean, 0.97 at least
+  kFloat32,  // Matches the reference implementation.
+  kInt8,  // At least twice as fast. Cosine similarity to fp32: mean above 0.99, minimum 0.97.
 };
 
-// "fp32", "int8", as configuration files and command lines write them.
+// Returns "fp32" or "int8", the names used in configuration files and on command lines.
 constexpr std::string_view to_string(Precision precision) {
   return precision == Precision::kInt8 ? "int8" : "fp32";
 }

@@ -1,6 +1,6 @@
-// Vectors of KERNELS_LANES floats and what is computed on them one by one. Included inside the
-// anonymous namespace of a file that is compiled for one instruction set, after <cstddef>; see
-// kernels.h for why nothing here may be an inline function with a name that others share.
+// SIMD vector types with KERNELS_LANES elements, element-wise functions and the tiling loops.
+// Include it after <cstddef>, inside the anonymous namespace of a file that is compiled for one
+// instruction set. kernels.h explains why these inline functions must not have external linkage.
 constexpr size_t kLanes = KERNELS_LANES;
 constexpr size_t kCacheLine = 64;
 
@@ -32,7 +32,8 @@ inline float sum(Vector value) {
   return total;
 }
 
-// Cody and Waite's reduction to |r| <= ln2 / 2, then the Cephes polynomial.
+// Computes exp(x) for x <= 0 by Cody-Waite range reduction to |r| <= ln2 / 2 and the Cephes
+// polynomial.
 inline Vector exp_vector(Vector x) {
   constexpr float kRound = 12582912.0f;  // 1.5 * 2^23: adding it leaves an integer in the low bits
   const IntVector alive = x > -87.0f;
@@ -46,14 +47,15 @@ inline Vector exp_vector(Vector x) {
   p = p * r + 1.6666665459e-1f;
   p = p * r + 5.0000001201e-1f;
   p = p * (r * r) + r + 1.0f;
-  // 2^n from its exponent bits: n is in [-126, 0] here.
+  // Builds 2^n from its exponent bits. n is in [-126, 0] here.
   const IntVector bits = ((IntVector)shifted - 0x4B400000 + 127) << 23;
   return alive ? p * (Vector)bits : Vector{};
 }
 
-// x Φ(x) = x (1 + erf(x / √2)) / 2. For |z| <= 3.8, where all but 8e-8 of erf is, erf(z) / z is a
-// polynomial in z², here in t = 2 z² / 3.8² - 1 to keep the coefficients small (least squares at
-// Chebyshev's points, weighted until the error was even, 5e-8).
+// Computes x Φ(x) = x (1 + erf(x / √2)) / 2. z is clamped to |z| <= 3.8, beyond which erf is within
+// 8e-8 of ±1. erf(z) / z is approximated by a polynomial in t = 2 z² / 3.8² - 1, which keeps the
+// coefficients small. They come from a least-squares fit at Chebyshev nodes, reweighted until the
+// error was uniform (5e-8).
 inline Vector gelu_vector(Vector x) {
   constexpr float kEdge = 3.8f;
   const Vector z = larger(smaller(x * 0.70710678118654752f, splat(kEdge)), splat(-kEdge));
@@ -75,8 +77,8 @@ inline Vector gelu_vector(Vector x) {
   return x * 0.5f * (p * z + 1.0f);
 }
 
-// The tile of `rows` rows, at most kRows, from `row` on. The first one is the one that waits for the
-// weights, so it fetches those of the next columns.
+// Computes the tile of `rows` rows (at most kRows) that starts at `row`. The first tile of a column
+// block takes the cache misses on the weights, so it also prefetches the next block.
 template <size_t kRows, size_t kVectors, typename Product>
 inline void multiply_tile(const Product& product, size_t row, size_t rows, size_t column) {
   if constexpr (kRows > 0) {
@@ -86,8 +88,8 @@ inline void multiply_tile(const Product& product, size_t row, size_t rows, size_
   }
 }
 
-// All rows of kVectors vectors of columns, in as few tiles as kTileRows allows and these as even as
-// can be: a tile of one row would wait for its own sums.
+// Computes all rows for kVectors vectors of columns. Uses as few tiles as kTileRows allows and
+// balances their heights, because a one-row tile would stall on its own accumulators.
 template <size_t kTileRows, size_t kVectors, typename Product>
 inline void multiply_columns(const Product& product, size_t rows, size_t column) {
   const size_t tiles = (rows + kTileRows - 1) / kTileRows;
@@ -98,7 +100,7 @@ inline void multiply_columns(const Product& product, size_t rows, size_t column)
   }
 }
 
-// All columns; no tile reaches over the edge of a panel.
+// Computes all columns. No tile crosses a panel boundary.
 template <size_t kTileRows, size_t kTileVectors, typename Product>
 inline void multiply_panels(const Product& product, size_t rows, size_t columns, size_t panel) {
   constexpr size_t kTileColumns = kTileVectors * kLanes;

@@ -25,7 +25,7 @@ WeightArena::WeightArena(size_t bytes) : mapping_bytes_(bytes + 2 * kHugePage) {
   BOOKSTORE_CHECK(mapping_ != MAP_FAILED, mapping_bytes_);
   next_ = round_up(mapping_, kHugePage);
   end_ = next_ + bytes;
-  ::madvise(next_, bytes + kHugePage / 2, MADV_HUGEPAGE);  // a wish
+  ::madvise(next_, bytes + kHugePage / 2, MADV_HUGEPAGE);  // Best effort.
 }
 
 WeightArena::WeightArena(WeightArena&& other) noexcept

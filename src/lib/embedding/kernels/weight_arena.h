@@ -4,20 +4,20 @@
 
 namespace bookstore::embedding {
 
-// One piece of memory for all weights, in the order in which a pass reads them: a short query costs
-// the time of streaming them, so they lie on huge pages, one behind the other. Handed out from one
-// thread; freed as a whole.
+// Bump allocator for the encoder's weights. Short queries are limited by memory bandwidth, so the
+// weights are stored contiguously on huge pages, in the order in which a forward pass reads them.
+// The destructor frees everything. Not thread-safe.
 class WeightArena {
  public:
   static constexpr size_t kAlignment = 64;
 
-  // Address space for `bytes`; memory is taken as it is written.
+  // Reserves `bytes` of address space. Memory is committed on first write.
   explicit WeightArena(size_t bytes);
   WeightArena(WeightArena&& other) noexcept;
   WeightArena& operator=(WeightArena&&) = delete;
   ~WeightArena();
 
-  // Zeros, aligned to kAlignment; CHECKs that they fit.
+  // Returns `bytes` of zeroed memory aligned to kAlignment. CHECKs that the arena has room.
   void* take(size_t bytes);
 
  private:

@@ -8,7 +8,7 @@
 namespace bookstore::embedding {
 namespace {
 
-// tokenizer.json of a vocabulary of a million tokens is some 30 MB.
+// A tokenizer.json with a million tokens is about 30 MB.
 constexpr size_t kBytesMax = 64 << 20;
 
 }  // namespace
@@ -28,7 +28,7 @@ const json::Value* ConfigFile::find(const char* key) const {
 absl::StatusOr<std::optional<bool>> ConfigFile::flag(const char* key) const {
   const json::Value* member = find(key);
   if (member == nullptr) return std::nullopt;
-  if (!member->is_bool()) return refuse(absl::StrCat(key, " is neither true nor false"));
+  if (!member->is_bool()) return refuse(absl::StrCat(key, " is not a boolean"));
   return member->get_bool();
 }
 

@@ -10,19 +10,21 @@
 
 namespace bookstore::embedding {
 
-// One JSON file of a model folder. Every error is InvalidArgument and begins with the file's name.
+// A parsed JSON configuration file of a model folder, with typed accessors. All errors are
+// InvalidArgument and start with the file name. Immutable and thread-safe.
 class ConfigFile {
  public:
   static absl::StatusOr<ConfigFile> parse(std::string name, std::string_view text);
 
-  // Empty when the member is missing or null; an error when it has another type.
+  // Return nullopt if the member is missing or null, and an error if it has the wrong type.
   absl::StatusOr<std::optional<bool>> flag(const char* key) const;
   absl::StatusOr<std::optional<std::string>> string(const char* key) const;
   absl::StatusOr<std::optional<double>> number(const char* key) const;
-  // Null when the member is missing or null.
+  // Returns nullptr if the member is missing or null.
   const json::Value* find(const char* key) const;
 
   const json::Value& value() const { return value_; }
+  // Returns InvalidArgument with `message`, prefixed by the file name.
   absl::Status refuse(std::string_view what) const;
 
  private:

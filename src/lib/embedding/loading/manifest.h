@@ -8,20 +8,21 @@
 
 namespace bookstore::embedding {
 
-// What a model is made of, byte for byte: another file under one of these names is another model,
-// and its vectors must not lie beside ours.
+// Expected size and checksum of one model file.
 struct ManifestFile {
   std::string_view name;
   uint64_t bytes;
   std::string_view sha256;
 };
 
+// Pins a model to exact file contents; Model::load() verifies it. Different contents are a
+// different model, whose vectors must not be mixed with the pinned model's.
 struct Manifest {
   std::string_view name;
   std::span<const ManifestFile> files;
-  size_t vocabulary;  // tokens
-  size_t width;       // of a vector
-  size_t tokens_max;  // ids of a text, after which it is cut
+  size_t vocabulary;  // Number of tokens.
+  size_t width;  // Embedding dimension.
+  size_t tokens_max;  // Maximum sequence length. Longer texts are truncated.
 };
 
 namespace internal {
@@ -34,8 +35,8 @@ inline constexpr std::array<ManifestFile, 4> kAllMiniLmL6V2Files = {{
 }};
 }  // namespace internal
 
-// As its authors publish it: huggingface.co/sentence-transformers/all-MiniLM-L6-v2, revision
-// 1110a243fdf4706b3f48f1d95db1a4f5529b4d41.
+// The default model, as published at huggingface.co/sentence-transformers/all-MiniLM-L6-v2,
+// revision 1110a243fdf4706b3f48f1d95db1a4f5529b4d41.
 inline constexpr Manifest kAllMiniLmL6V2 = {"all-MiniLM-L6-v2", internal::kAllMiniLmL6V2Files,
                                             30522, 384, 256};
 

@@ -8,24 +8,24 @@
 
 namespace bookstore::embedding {
 
-// A whole file, read-only in memory, page by page as it is touched. Any thread. The file must not
-// be cut short while it is mapped; replacing it by rename is fine.
+// A read-only memory mapping of a whole file, used for model files. Thread-safe. The file must not
+// be truncated while it is mapped; replacing it by rename is safe.
 class MappedFile {
  public:
-  // NotFound, PermissionDenied, … with the path in the message.
+  // Maps the file. Errors (NotFound, PermissionDenied and others) include the path.
   static absl::StatusOr<MappedFile> open(const std::filesystem::path& path);
   MappedFile(MappedFile&& other) noexcept;
   MappedFile& operator=(MappedFile&&) = delete;
   ~MappedFile();
 
   std::string_view bytes() const { return {static_cast<const char*>(data_), size_}; }
-  // Gives the pages back; what is touched again comes back from the page cache or the disk.
+  // Releases the resident pages. Later accesses read them from the page cache or the disk.
   void release_pages() const;
 
  private:
   MappedFile(void* data, size_t size) : data_(data), size_(size) {}
 
-  void* data_;  // null when the file is empty or this was moved from
+  void* data_;  // Null if the file is empty or this object was moved from.
   size_t size_;
 };
 

@@ -14,14 +14,14 @@ absl::Status refuse_config(const std::string& what) {
   return absl::InvalidArgumentError(absl::StrCat("config.json: ", what));
 }
 
-// Larger than any BERT; keeps every product of two sizes far from overflow.
+// Larger than any BERT dimension, and small enough that a product of two cannot overflow.
 constexpr int64_t kSizeMax = 1 << 20;
 
 absl::Status read_size(const json::Object& object, const char* key, size_t& out) {
   const json::Value* value = object.if_contains(key);
   if (value == nullptr || !value->is_int64() || value->get_int64() < 1 ||
       value->get_int64() > kSizeMax) {
-    return refuse_config(absl::StrCat(key, " is not a whole number from 1 to ", kSizeMax));
+    return refuse_config(absl::StrCat(key, " is not an integer from 1 to ", kSizeMax));
   }
   out = static_cast<size_t>(value->get_int64());
   return absl::OkStatus();
@@ -36,10 +36,10 @@ absl::Status require(const json::Object& object, const char* key, const char* wa
 }
 
 absl::Status check_form(const ModelConfig& config) {
-  if (config.width % config.heads != 0) return refuse_config("the heads do not divide hidden_size");
+  if (config.width % config.heads != 0) return refuse_config("num_attention_heads does not divide hidden_size");
   const size_t head_width = config.head_width();
   if (head_width % kHeadWidthStep != 0 || head_width > 64) {
-    return refuse_config(absl::StrCat("heads of ", head_width, " are not 32 or 64"));
+    return refuse_config(absl::StrCat("the head size is ", head_width, ", but must be 32 or 64"));
   }
   if (config.inner_width % kRowWidthStep != 0) {
     return refuse_config("intermediate_size is not a multiple of 16");

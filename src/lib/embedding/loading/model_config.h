@@ -7,11 +7,10 @@
 
 namespace bookstore::embedding {
 
-// How the vectors of a text's tokens become one.
-enum class Pooling { kMean, kCls };  // kCls: the first token's
+// How token embeddings are combined into one text embedding.
+enum class Pooling { kMean, kCls };  // kCls uses the first token's embedding.
 
-// The network's form: what config.json of a BERT sentence-transformers folder says about it, and
-// what its modules do with the network's output.
+// Architecture of a BERT sentence-transformers model, from config.json and modules.json.
 struct ModelConfig {
   size_t vocabulary = 0;
   size_t positions = 0;
@@ -21,15 +20,15 @@ struct ModelConfig {
   size_t inner_width = 0;
   size_t token_types = 0;
   float epsilon = 0;
-  // From the modules; parse_model_config leaves them as they are here.
+  // Set from the modules. parse_model_config() leaves the defaults.
   Pooling pooling = Pooling::kMean;
-  bool unit_length = true;  // each vector is divided by its length
+  bool unit_length = true;  // Apply L2 normalisation.
 
   size_t head_width() const { return width / heads; }
 };
 
-// InvalidArgument with one sentence when it is not a BERT that our encoder runs: erf-GELU, absolute
-// positions, heads of 32 or 64.
+// Parses config.json. Returns InvalidArgument unless it describes a BERT that Encoder supports:
+// erf-based GELU, absolute position embeddings and a head size of 32 or 64.
 absl::StatusOr<ModelConfig> parse_model_config(std::string_view json_text);
 
 }  // namespace bookstore::embedding

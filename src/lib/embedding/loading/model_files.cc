@@ -25,7 +25,7 @@ constexpr char kTokenizerConfig[] = "tokenizer_config.json";
 constexpr char kSentenceConfig[] = "sentence_bert_config.json";
 constexpr char kLibraryConfig[] = "config_sentence_transformers.json";
 
-// A prompt would be put before every text.
+// Rejects a default prompt, which sentence-transformers would prepend to every text.
 absl::Status check_prompt(std::string_view library_config_json) {
   if (library_config_json.empty()) return absl::OkStatus();
   BOOKSTORE_ASSIGN_OR_RETURN(const auto file,
@@ -34,12 +34,13 @@ absl::Status check_prompt(std::string_view library_config_json) {
   return file.refuse("a default prompt is not supported");
 }
 
-// What a person sees in two files whose hashes differ, where we know what to look at.
+// Describes how a file differs from the manifest in dimension or vocabulary size. Returns "" if
+// neither explains the checksum mismatch.
 std::string describe(std::string_view name, std::string_view bytes, const Manifest& manifest) {
   if (name == kConfig) {
     const auto config = parse_model_config(bytes);
     if (config.ok() && config->width != manifest.width) {
-      return absl::StrCat("its vectors are ", config->width, " wide instead of ", manifest.width);
+      return absl::StrCat("its hidden_size is ", config->width, " instead of ", manifest.width);
     }
   }
   if (name == kVocabulary) {
@@ -95,8 +96,8 @@ std::string_view ModelFiles::text(std::string_view name) const {
 absl::Status ModelFiles::check(const ManifestFile& wanted, const Manifest& manifest) const {
   const auto wrong = [&](const std::string& how) {
     return absl::FailedPreconditionError(absl::StrCat(
-        (folder_ / wanted.name).string(), " is not the file of ", base::absl_view(manifest.name),
-        ": ", how, "; put that model's own files there, or start with --own-model to use these"));
+        (folder_ / wanted.name).string(), " does not match ", base::absl_view(manifest.name),
+        ": ", how, "; restore the original file, or start with --own-model to use this one"));
   };
   const auto found = files_.find(wanted.name);
   if (found == files_.end()) return wrong("it is missing");
@@ -105,7 +106,7 @@ absl::Status ModelFiles::check(const ManifestFile& wanted, const Manifest& manif
   if (same_size && base::to_hex(crypto::sha256(bytes)) == wanted.sha256) return absl::OkStatus();
   const std::string seen = describe(wanted.name, bytes, manifest);
   if (!seen.empty()) return wrong(seen);
-  if (same_size) return wrong("its SHA-256 is another");
+  if (same_size) return wrong("its SHA-256 differs");
   return wrong(absl::StrCat("it has ", bytes.size(), " bytes instead of ", wanted.bytes));
 }
 
@@ -119,7 +120,7 @@ absl::Status ModelFiles::check(const Manifest& manifest) const {
 std::string ModelFiles::digest() const {
   crypto::Sha256 all;
   for (const auto& [name, file] : files_) {
-    base::ByteWriter frame;  // so that no file's end can pass for another's beginning
+    base::ByteWriter frame;  // Length prefixes keep the file boundaries unambiguous.
     frame.string(name);
     frame.u64(file.bytes().size());
     all.update(frame.bytes());
@@ -147,7 +148,7 @@ absl::StatusOr<ModelFiles::Texts> ModelFiles::texts(const ModelConfig& config,
                                                     size_t tokens_max) const {
   BOOKSTORE_RETURN_IF_ERROR(check_prompt(text(kLibraryConfig)));
   if (config.positions < 2) {
-    return absl::InvalidArgumentError("config.json: max_position_embeddings leaves no place");
+    return absl::InvalidArgumentError("config.json: max_position_embeddings must be at least 2");
   }
   BOOKSTORE_ASSIGN_OR_RETURN(const auto said,
                              parse_tokenizer_config(text(kTokenizerConfig), text(kSentenceConfig)));

@@ -15,30 +15,36 @@
 
 namespace bookstore::embedding {
 
-// The files of a sentence-transformers folder that decide what its vectors are, mapped: what was
-// checked is what is used. config.json, model.safetensors and one of tokenizer.json and vocab.txt
-// must be there; the others have defaults. One thread.
+// The files of a sentence-transformers folder that determine the model's output, used by Model
+// while loading. They are mapped once, so verification and loading read the same bytes.
+// config.json, model.safetensors and either tokenizer.json or vocab.txt are required; the others
+// have defaults. Not thread-safe.
 class ModelFiles {
  public:
-  // NotFound and the like with the path; InvalidArgument for a modules.json that we cannot run.
+  // Maps the files. Returns NotFound or a similar status with the path, or InvalidArgument for an
+  // unsupported modules.json.
   static absl::StatusOr<ModelFiles> open(const std::filesystem::path& folder);
 
-  // FailedPrecondition with one sentence, what differs and what to do, unless the files are the
-  // manifest's byte for byte.
+  // Returns FailedPrecondition, with the difference and the remedy, unless the files match the
+  // manifest's sizes and checksums.
   absl::Status check(const Manifest& manifest) const;
-  // SHA-256 over names and bytes of all files, in hex.
+  // Returns the hex SHA-256 of the names and contents of all files.
   std::string digest() const;
 
-  // The rest is what the files say; InvalidArgument with one sentence when they cannot be used.
-  absl::StatusOr<ModelConfig> config() const;  // with what the modules add
-  // The vocabulary in the order of its ids.
+  // config(), tokens() and sequence_config() parse the files. They return InvalidArgument for
+  // invalid or unsupported contents.
+  absl::StatusOr<ModelConfig> config() const;  // Includes the settings of the modules.
+  // Returns the vocabulary, indexed by token id.
   absl::StatusOr<std::vector<std::string>> tokens() const;
-  // The length is at most the network's positions. `tokens_max` is for a folder that says nothing.
+  // Tokenizer options and maximum sequence length.
   struct Texts {
     TokenizerOptions options;
     size_t tokens_max = 0;
   };
+  // `tokens_max` applies if the files specify no length. The length is capped at
+  // max_position_embeddings.
   absl::StatusOr<Texts> texts(const ModelConfig& config, size_t tokens_max) const;
+  // Transfers ownership of the weights file. Call at most once.
   MappedFile take_weights() { return std::move(files_.find(kWeights)->second); }
 
   static constexpr std::string_view kWeights = "model.safetensors";
@@ -49,12 +55,12 @@ class ModelFiles {
 
   absl::Status add(const std::string& name, const std::filesystem::path& below, bool required);
   bool has(std::string_view name) const { return files_.find(name) != files_.end(); }
-  std::string_view text(std::string_view name) const;  // empty when there is none
+  std::string_view text(std::string_view name) const;  // Empty if the file is absent.
   absl::Status check(const ManifestFile& wanted, const Manifest& manifest) const;
 
   std::filesystem::path folder_;
   Modules modules_;
-  std::map<std::string, MappedFile, std::less<>> files_;  // by name in the manifest's sense
+  std::map<std::string, MappedFile, std::less<>> files_;  // Keyed by the name used in manifests.
 };
 
 }  // namespace bookstore::embedding

@@ -12,11 +12,11 @@ namespace bookstore::embedding {
 namespace {
 
 struct Module {
-  std::string kind;  // the last part of its type
+  std::string kind;  // Last component of the Python class name.
   std::string path;
 };
 
-// A path that stays below the model's folder.
+// Returns true if `path` is relative and has no ".." component.
 bool stays_inside(const std::filesystem::path& path) {
   if (path.is_absolute()) return false;
   for (const auto& part : path) {
@@ -30,7 +30,7 @@ absl::StatusOr<Module> parse_module(const ConfigFile& file, const json::Value& v
   const json::Value* type = object == nullptr ? nullptr : object->if_contains("type");
   const json::Value* path = object == nullptr ? nullptr : object->if_contains("path");
   if (type == nullptr || !type->is_string() || path == nullptr || !path->is_string()) {
-    return file.refuse("a module is without type or path");
+    return file.refuse("a module has no type or path");
   }
   Module module{std::string(type->get_string()), std::string(path->get_string())};
   if (!module.kind.starts_with("sentence_transformers.")) {
@@ -38,7 +38,7 @@ absl::StatusOr<Module> parse_module(const ConfigFile& file, const json::Value& v
   }
   module.kind.erase(0, module.kind.rfind('.') + 1);
   if (!stays_inside(module.path)) {
-    return file.refuse(absl::StrCat("the path ", module.path, " leaves the model's folder"));
+    return file.refuse(absl::StrCat("the path ", module.path, " is outside the model folder"));
   }
   return module;
 }
@@ -53,19 +53,20 @@ absl::StatusOr<Modules> parse_modules(std::string_view modules_json) {
   for (const json::Value& value : file.value().get_array()) {
     BOOKSTORE_ASSIGN_OR_RETURN(auto module, parse_module(file, value));
     if (modules.size() == kChain.size() || module.kind != kChain[modules.size()]) {
-      return file.refuse(absl::StrCat("the module ", module.kind, " is not supported as number ",
+      return file.refuse(absl::StrCat("the module ", module.kind, " is not supported at position ",
                                       modules.size() + 1,
-                                      "; the chain is Transformer, Pooling, perhaps Normalize"));
+                                      "; expected Transformer, Pooling and optionally Normalize"));
     }
     modules.push_back(std::move(module));
   }
-  if (modules.size() < 2) return file.refuse("there is no Transformer with a Pooling after it");
+  if (modules.size() < 2) return file.refuse("expected a Transformer followed by a Pooling module");
   return Modules{modules[0].path, modules[1].path, modules.size() == kChain.size()};
 }
 
 absl::StatusOr<Pooling> parse_pooling(const std::string& name, std::string_view config_json) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto file, ConfigFile::parse(name, config_json));
-  // The newer form names the mode, the older has a switch for each; several at once are joined.
+  // The newer format names the mode. The older one has a flag per mode, and concatenates the
+  // results if several are set.
   if (const json::Value* mode = file.find("pooling_mode")) {
     if (mode->is_string() && mode->get_string() == "mean") return Pooling::kMean;
     if (mode->is_string() && mode->get_string() == "cls") return Pooling::kCls;
@@ -78,7 +79,7 @@ absl::StatusOr<Pooling> parse_pooling(const std::string& name, std::string_view 
     const std::string_view key(member.key().data(), member.key().size());
     if (!key.starts_with("pooling_mode_")) continue;
     if (!member.value().is_bool()) {
-      return file.refuse(absl::StrCat(std::string(key), " is neither true nor false"));
+      return file.refuse(absl::StrCat(std::string(key), " is not a boolean"));
     }
     bool& mode = key == "pooling_mode_mean_tokens" ? mean
                  : key == "pooling_mode_cls_token" ? cls
@@ -86,7 +87,7 @@ absl::StatusOr<Pooling> parse_pooling(const std::string& name, std::string_view 
     mode = mode || member.value().get_bool();
   }
   if (other || mean == cls) {
-    return file.refuse("the pooling is not the mean alone or the first token alone");
+    return file.refuse("exactly one pooling mode must be enabled, either mean or CLS");
   }
   return cls ? Pooling::kCls : Pooling::kMean;
 }

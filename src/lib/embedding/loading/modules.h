@@ -8,19 +8,20 @@
 
 namespace bookstore::embedding {
 
-// The chain of modules that a sentence-transformers folder describes in modules.json: a
-// transformer, a pooling and perhaps a normalising one. The paths are folders below the model's.
-// The initial values are those of a folder that is without modules.json.
+// The sentence-transformers pipeline from modules.json: Transformer, Pooling and optionally
+// Normalize. Paths are relative to the model folder. The defaults apply if there is no
+// modules.json.
 struct Modules {
   std::string transformer_path;
-  std::string pooling_path;  // empty: nothing to read, the pooling is the mean
+  std::string pooling_path;  // If empty, there is no pooling config and mean pooling applies.
   bool unit_length = true;
 };
 
-// InvalidArgument for any other chain: a module that we do not run would move every vector.
+// Parses modules.json. Returns InvalidArgument for any other pipeline, because skipping a module
+// would change every vector.
 absl::StatusOr<Modules> parse_modules(std::string_view modules_json);
-// The pooling module's config.json, in both of the forms that the library has written. `name` is
-// for errors. InvalidArgument unless it is the mean or the first token.
+// Parses the Pooling module's config.json in either format that sentence-transformers has used.
+// `name` appears in error messages. Returns InvalidArgument unless the mode is mean or CLS.
 absl::StatusOr<Pooling> parse_pooling(const std::string& name, std::string_view config_json);
 
 }  // namespace bookstore::embedding

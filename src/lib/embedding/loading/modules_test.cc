@@ -21,41 +21,41 @@ constexpr char kTransformer[] = "sentence_transformers.models.Transformer";
 constexpr char kPooling[] = "sentence_transformers.models.Pooling";
 constexpr char kNormalize[] = "sentence_transformers.models.Normalize";
 
-TEST(Modules, TheChainOfASentenceEncoder) {
+TEST(Modules, ParsesSupportedPipelines) {
   const auto modules = parse_modules(chain({kTransformer, kPooling, kNormalize}));
   ASSERT_TRUE(modules.ok()) << modules.status();
   EXPECT_TRUE(modules->unit_length);
   EXPECT_EQ(modules->transformer_path, "p");
   EXPECT_FALSE(parse_modules(chain({kTransformer, kPooling}))->unit_length);
-  // The library moved its classes; the last part of the name stayed.
+  // Newer sentence-transformers versions use other packages but the same class names.
   EXPECT_TRUE(parse_modules(chain({"sentence_transformers.base.modules.transformer.Transformer",
                                    "sentence_transformers.sentence_transformer.modules.Pooling"}))
                   .ok());
 }
 
-TEST(Modules, EveryOtherChainIsRefusedByName) {
+TEST(Modules, RejectsUnsupportedPipelines) {
   const auto refusal = [](const std::string& json) {
     const auto status = parse_modules(json).status();
     EXPECT_EQ(status.code(), absl::StatusCode::kInvalidArgument) << json;
     return std::string(status.message());
   };
   EXPECT_THAT(refusal(chain({kTransformer, kPooling, "sentence_transformers.models.Dense"})),
-              HasSubstr("modules.json: the module Dense is not supported as number 3"));
+              HasSubstr("modules.json: the module Dense is not supported at position 3"));
   EXPECT_THAT(refusal(chain({kTransformer, kPooling, "my.own.Module"})),
               HasSubstr("my.own.Module"));
-  EXPECT_THAT(refusal(chain({kTransformer})), HasSubstr("no Transformer with a Pooling"));
+  EXPECT_THAT(refusal(chain({kTransformer})), HasSubstr("Transformer followed by a Pooling"));
   EXPECT_THAT(refusal(chain({kTransformer, kPooling, kNormalize, kNormalize})),
-              HasSubstr("number 4"));
+              HasSubstr("position 4"));
   EXPECT_THAT(refusal("{}"), HasSubstr("not a list"));
-  EXPECT_THAT(refusal("[{}]"), HasSubstr("without type or path"));
+  EXPECT_THAT(refusal("[{}]"), HasSubstr("no type or path"));
   for (const char* path : {"../x", "/etc", "a/../../b"}) {
     EXPECT_THAT(refusal(R"([{"type":"sentence_transformers.models.Transformer","path":")" +
                         std::string(path) + "\"}]"),
-                HasSubstr("leaves the model's folder"));
+                HasSubstr("is outside the model folder"));
   }
 }
 
-TEST(Modules, PoolingInBothOfItsForms) {
+TEST(Modules, ParsesBothPoolingFormats) {
   const auto pooling = [](const char* json) {
     return parse_pooling("1_Pooling/config.json", json);
   };

@@ -56,7 +56,7 @@ std::optional<std::vector<uint64_t>> as_list(const json::Value* value, size_t le
   return result;
 }
 
-// The bytes that shape and dtype ask for; empty on overflow.
+// Returns the size in bytes of a tensor of this shape, or nullopt on overflow.
 std::optional<uint64_t> needed_bytes(const std::vector<uint64_t>& shape, uint64_t item_bytes) {
   uint64_t total = item_bytes;
   for (const uint64_t dimension : shape) {
@@ -78,15 +78,15 @@ absl::StatusOr<SafeTensors::Tensor> parse_tensor(std::string_view name, const js
   const auto item_bytes = dtype_bytes(tensor.dtype);
   if (!item_bytes) return refuse_file(name, "unknown dtype");
   auto shape = as_list(object.if_contains("shape"), kRankMax);
-  if (!shape) return refuse_file(name, "shape is not a list of whole numbers");
+  if (!shape) return refuse_file(name, "shape is not a list of non-negative integers");
   tensor.shape = std::move(*shape);
   const auto offsets = as_list(object.if_contains("data_offsets"), 2);
   if (!offsets || offsets->size() != 2)
-    return refuse_file(name, "data_offsets is not two whole numbers");
+    return refuse_file(name, "data_offsets is not two non-negative integers");
   const uint64_t begin = (*offsets)[0], end = (*offsets)[1];
-  if (begin > end || end > buffer.size()) return refuse_file(name, "data_offsets leave the file");
+  if (begin > end || end > buffer.size()) return refuse_file(name, "data_offsets are out of range");
   const auto needed = needed_bytes(tensor.shape, *item_bytes);
-  if (!needed || *needed != end - begin) return refuse_file(name, "span and shape do not agree");
+  if (!needed || *needed != end - begin) return refuse_file(name, "data_offsets do not match shape and dtype");
   tensor.bytes = buffer.substr(begin, end - begin);
   return tensor;
 }
@@ -95,7 +95,7 @@ absl::Status check_metadata(const json::Value& value) {
   if (!value.is_object()) return refuse_file("__metadata__ is not an object");
   for (const auto& member : value.get_object()) {
     if (!member.value().is_string())
-      return refuse_file("__metadata__ has a value that is no string");
+      return refuse_file("__metadata__ has a non-string value");
   }
   return absl::OkStatus();
 }
@@ -111,11 +111,11 @@ absl::Status check_coverage(const std::map<std::string, SafeTensors::Tensor, std
   const char* covered = buffer.data();
   for (const auto& [begin, end] : spans) {
     if (begin < covered) return refuse_file("two tensors overlap");
-    if (begin > covered) return refuse_file("there is a hole between tensors");
+    if (begin > covered) return refuse_file("there is a gap between tensors");
     covered = end;
   }
   if (covered != buffer.data() + buffer.size())
-    return refuse_file("bytes are left over at the end");
+    return refuse_file("there are trailing bytes after the last tensor");
   return absl::OkStatus();
 }
 
@@ -160,7 +160,7 @@ absl::StatusOr<std::span<const float>> SafeTensors::floats(
   const Tensor* tensor = find(name);
   if (tensor == nullptr) return wrong("is missing");
   if (tensor->dtype != "F32") return wrong("is not F32");
-  if (tensor->shape != shape) return wrong("has another shape than the config says");
+  if (tensor->shape != shape) return wrong("has a shape that does not match config.json");
   if (reinterpret_cast<uintptr_t>(tensor->bytes.data()) % alignof(float) != 0) {
     return wrong("is not aligned to its type");
   }

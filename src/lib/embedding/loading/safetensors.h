@@ -11,9 +11,9 @@
 
 namespace bookstore::embedding {
 
-// The safetensors format (https://github.com/huggingface/safetensors): eight bytes with the length
-// of a JSON header, the header, then one buffer that the tensors cover from end to end. Points into
-// the caller's bytes, which must outlive it. Immutable; any thread.
+// Parser for model weights in the safetensors format (https://github.com/huggingface/safetensors):
+// an 8-byte header length, a JSON header, and a buffer that the tensors cover completely. Points
+// into the caller's bytes, which must outlive it. Immutable and thread-safe.
 class SafeTensors {
  public:
   struct Tensor {
@@ -22,14 +22,15 @@ class SafeTensors {
     std::string_view bytes;
   };
 
-  // InvalidArgument with one sentence unless everything holds: a length within the file, an object
-  // of nothing but tensors and string metadata, no name twice, known dtypes, spans that fit shape
-  // and dtype without overflow, no overlap, no hole and nothing left over.
+  // Parses and validates `file`. Returns InvalidArgument unless the header fits in the file and
+  // holds only uniquely named tensors and string metadata, all dtypes are known, each byte range
+  // matches its shape and dtype, and the ranges cover the buffer without overlaps or gaps.
   static absl::StatusOr<SafeTensors> parse(std::string_view file);
 
-  // Null when there is none of this name.
+  // Returns nullptr if there is no such tensor.
   const Tensor* find(std::string_view name) const;
-  // The values of a F32 tensor of exactly this shape; InvalidArgument names what is wrong.
+  // Returns the values of an F32 tensor. Returns InvalidArgument if it is missing, misaligned, or
+  // has another dtype or shape.
   absl::StatusOr<std::span<const float>> floats(std::string_view name,
                                                 const std::vector<uint64_t>& shape) const;
 

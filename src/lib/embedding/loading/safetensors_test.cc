@@ -20,7 +20,7 @@ const std::string kGoodHeader =
     R"({"__metadata__":{"format":"pt"},"a":{"dtype":"F32","shape":[2,2],"data_offsets":[0,16]},)"
     R"("b":{"dtype":"U8","shape":[3],"data_offsets":[16,19]}})";
 
-TEST(SafeTensors, AGoodFileGivesItsTensors) {
+TEST(SafeTensors, ParsesValidFile) {
   const std::string file = make_file(kGoodHeader, std::string(19, '\0'));
   const auto tensors = SafeTensors::parse(file);
   ASSERT_TRUE(tensors.ok()) << tensors.status();
@@ -29,7 +29,7 @@ TEST(SafeTensors, AGoodFileGivesItsTensors) {
   EXPECT_EQ(tensors->find("c"), nullptr);
 }
 
-TEST(SafeTensors, FloatsAreTakenOnlyInTheShapeThatIsAskedFor) {
+TEST(SafeTensors, FloatsRequiresExactShape) {
   std::string header = R"({"a":{"dtype":"F32","shape":[2],"data_offsets":[0,8]}})";
   while ((8 + header.size()) % 8 != 0) header += ' ';
   const float values[] = {1.5f, -2.0f};
@@ -51,7 +51,7 @@ struct Bad {
   size_t buffer_bytes;
 };
 
-TEST(SafeTensors, RefusesEveryKindOfMalformedFile) {
+TEST(SafeTensors, RejectsMalformedFiles) {
   const auto tensor = [](const char* dtype, const char* shape, const char* offsets) {
     return std::string(R"({"a":{"dtype":")") + dtype + R"(","shape":)" + shape +
            R"(,"data_offsets":)" + offsets + "}}";
@@ -95,7 +95,7 @@ TEST(SafeTensors, RefusesEveryKindOfMalformedFile) {
   }
 }
 
-TEST(SafeTensors, RefusesALengthThatIsNotTheFiles) {
+TEST(SafeTensors, RejectsTruncatedFileOrInvalidHeaderLength) {
   EXPECT_FALSE(SafeTensors::parse("").ok());
   EXPECT_FALSE(SafeTensors::parse(std::string(7, '\0')).ok());
   EXPECT_FALSE(SafeTensors::parse(std::string(8, '\xFF')).ok());
@@ -105,8 +105,8 @@ TEST(SafeTensors, RefusesALengthThatIsNotTheFiles) {
   }
 }
 
-// Whatever a disk or a stranger does to a file: refused, or every tensor lies inside it.
-RC_GTEST_PROP(SafeTensors, ADamagedFileNeverLeavesItsBytes, ()) {
+// A corrupted file is either rejected, or all of its tensors are within the file.
+RC_GTEST_PROP(SafeTensors, CorruptFileNeverYieldsOutOfBoundsTensor, ()) {
   std::string file = make_file(kGoodHeader, std::string(19, '\0'));
   const auto damages = *rc::gen::inRange(1, 6);
   for (int i = 0; i < damages; ++i) {

@@ -12,8 +12,9 @@
 namespace bookstore::embedding {
 namespace {
 
-// The first special token at or after the start of `text`, with its position. No special token
-// begins another, so the first found is the one meant.
+// Returns the first special token in `text` and sets `position` to its offset. If there is none,
+// returns nullptr and sets it to text.size(). No special token is a prefix of another, so the match
+// is unambiguous.
 const SpecialToken* find_special(const std::vector<SpecialToken>& specials, std::string_view text,
                                  size_t& position) {
   for (position = text.find('['); position != text.npos; position = text.find('[', position + 1)) {
@@ -27,8 +28,8 @@ const SpecialToken* find_special(const std::vector<SpecialToken>& specials, std:
 
 constexpr char32_t kDottedI = 0x130, kDotAbove = 0x307;
 
-// What normalising and splitting do to an ASCII character. Most texts hold nothing else, and for
-// them one look at this table is all of it.
+// Character classes for the ASCII fast path. Most texts are pure ASCII, where one table lookup per
+// character replaces normalisation and splitting.
 enum class Ascii : uint8_t { kDropped, kSpace, kPunctuation, kLetter };
 constexpr std::array<Ascii, 0x80> kAscii = [] {
   std::array<Ascii, 0x80> table{};
@@ -47,12 +48,12 @@ bool is_ascii(std::string_view text) {
 
 }  // namespace
 
-// What the reference calls BertNormalizer.
+// Equivalent to Hugging Face's BertNormalizer.
 std::u32string Tokenizer::normalise(std::string_view text) const {
   std::u32string result;
   result.reserve(text.size());
   for (const char32_t c : base::utf8::decode(text)) {
-    // Tab and line ends are control characters too, and are asked first: they separate words.
+    // Tabs and line breaks are control characters but separate words, so they are checked first.
     if (c == '\t' || c == '\n' || c == '\r') {
       result.push_back(' ');
     } else if (is_dropped(c)) {
@@ -60,7 +61,7 @@ std::u32string Tokenizer::normalise(std::string_view text) const {
     } else if (options_.spaces_cjk && is_cjk(c)) {
       result.append({U' ', c, U' '});
     } else if (c == kDottedI && options_.lowers_case) {
-      // The one letter whose lower case is two code points.
+      // The only letter whose lowercase form has two code points.
       result.append({U'i', kDotAbove});
     } else {
       result.push_back(c);
@@ -76,9 +77,9 @@ std::u32string Tokenizer::normalise(std::string_view text) const {
   return result;
 }
 
-// A stretch without special tokens. Stops once `ids` has `length_max` of them: an id depends on
-// nothing to its right but its own word. What lies between two spaces can be looked at alone,
-// because neither a word nor a sequence of marks goes across one.
+// Tokenizes text that contains no special tokens. Stops once `ids` has `length_max` entries, which
+// is safe because later words cannot change earlier ids. Each space-separated part is processed on
+// its own, since neither a word nor a combining sequence spans a space.
 void Tokenizer::append_words(std::string_view text, size_t length_max,
                              std::vector<TokenId>& ids) const {
   Word word;
@@ -99,7 +100,7 @@ void Tokenizer::end_word(Word& word, std::vector<TokenId>& ids) const {
   word.clear();
 }
 
-// `word` is empty before and after both.
+// Here and in append_part(), `word` is a reusable buffer that is empty on entry and on return.
 void Tokenizer::append_ascii_part(std::string_view part, size_t length_max, Word& word,
                                   std::vector<TokenId>& ids) const {
   for (const char c : part) {
@@ -143,7 +144,7 @@ void Tokenizer::append_part(std::string_view part, size_t length_max, Word& word
 std::vector<TokenId> Tokenizer::encode(std::string_view text, size_t length_max,
                                        SpecialTokens specials) const {
   BOOKSTORE_CHECK(length_max >= 2, length_max);
-  const size_t content_end = length_max - 1;  // the last place belongs to [SEP]
+  const size_t content_end = length_max - 1;  // Reserves the last position for [SEP].
   std::vector<TokenId> ids = {vocabulary_.begin_id()};
   while (!text.empty() && ids.size() < content_end) {
     size_t position = text.size();

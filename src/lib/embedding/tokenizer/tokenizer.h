@@ -10,33 +10,35 @@
 
 namespace bookstore::embedding {
 
-// How a model wants its texts prepared: the switches of the reference's BertNormalizer. The initial
-// values are those of an uncased BERT.
+// Text normalisation options, as in Hugging Face's BertNormalizer. The defaults are those of an
+// uncased BERT.
 struct TokenizerOptions {
-  bool spaces_cjk = true;  // each Chinese character is a word
+  bool spaces_cjk = true;  // Treat each Chinese character as a word.
   bool strips_accents = true;
   bool lowers_case = true;
 
   friend bool operator==(const TokenizerOptions&, const TokenizerOptions&) = default;
 };
 
-// What a text that spells a special token, such as "[SEP]", gives.
+// How to tokenize a special token, such as "[SEP]", that appears in the input text.
 enum class SpecialTokens {
-  kAsText,  // brackets and a word like any others: nobody's text can end or mask itself
-  kAsIds,   // the token's id, as the reference does: for comparisons with it
+  kAsText,  // As ordinary brackets and a word, so that user text cannot inject special tokens.
+  kAsIds,  // As the special token's id, like the reference tokenizer. For comparisons with it.
 };
 
-// BERT's WordPiece, id for id what the Hugging Face "fast" tokenizer gives: special tokens are cut
-// out of the raw text (kAsIds), then clean, space CJK, decompose and drop accents, lower case,
-// split at whitespace and around punctuation, longest match first. `./bookstore check tokenizer`
-// compares the two. Immutable; any thread.
+// BERT WordPiece tokenizer, used by Model. Produces the same ids as the Hugging Face "fast"
+// tokenizer (the reference); `./bookstore check tokenizer` compares the two.
+//
+// The steps are: extract special tokens (kAsIds only), remove control characters, separate CJK
+// characters, decompose and strip accents, lowercase, split at whitespace and punctuation, and
+// match pieces longest first. Immutable and thread-safe.
 class Tokenizer {
  public:
   explicit Tokenizer(Vocabulary vocabulary, const TokenizerOptions& options = {})
       : vocabulary_(std::move(vocabulary)), options_(options) {}
 
-  // [CLS] … [SEP], cut to `length_max` ids in all (>= 2). Any bytes; those that are not UTF-8 are
-  // dropped. Time and memory are linear in the text, for words of bounded length.
+  // Returns [CLS] … [SEP], truncated to `length_max` ids in total (at least 2). Invalid UTF-8 is
+  // dropped. Time and memory are linear in the size of the text, for words of bounded length.
   std::vector<TokenId> encode(std::string_view text, size_t length_max,
                               SpecialTokens specials) const;
 

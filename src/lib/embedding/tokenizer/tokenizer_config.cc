@@ -11,7 +11,7 @@
 namespace bookstore::embedding {
 namespace {
 
-// More than any network has positions; beyond it a length means "no limit".
+// Exceeds any model's position count. A larger length means "no limit".
 constexpr double kLengthMax = 1 << 20;
 constexpr size_t kVocabularyMax = 1 << 20;
 constexpr std::array<std::string_view, 5> kSpecials = {"[PAD]", "[UNK]", "[CLS]", "[SEP]",
@@ -25,12 +25,12 @@ absl::StatusOr<std::optional<size_t>> read_length(const ConfigFile& file, const 
   BOOKSTORE_ASSIGN_OR_RETURN(const auto number, file.number(key));
   if (!number || *number > kLengthMax) return std::nullopt;
   if (*number < 2 || *number != std::floor(*number)) {
-    return file.refuse(absl::StrCat(key, " is not a whole number of at least 2"));
+    return file.refuse(absl::StrCat(key, " is not an integer of at least 2"));
   }
   return static_cast<size_t>(*number);
 }
 
-// A special token is written as its text or as an object around it.
+// Checks that the special tokens are BERT's. Each is a string or an object with "content".
 absl::Status check_special_names(const ConfigFile& file) {
   constexpr std::array<const char*, 5> kKeys = {"pad_token", "unk_token", "cls_token", "sep_token",
                                                 "mask_token"};
@@ -59,7 +59,7 @@ absl::Status read_tokenizer_config(std::string_view text, TokenizerConfig& confi
   BOOKSTORE_ASSIGN_OR_RETURN(const auto basic, file.flag("do_basic_tokenize"));
   if (basic == false) return file.refuse("do_basic_tokenize false is not supported");
   config.options.lowers_case = lower.value_or(true);
-  // Not said: accents go where capitals go.
+  // If unspecified, strip_accents follows do_lower_case.
   config.options.strips_accents = strip.value_or(config.options.lowers_case);
   config.options.spaces_cjk = cjk.value_or(true);
   BOOKSTORE_ASSIGN_OR_RETURN(config.tokens_max, read_length(file, "model_max_length"));
@@ -91,11 +91,11 @@ absl::Status check_added_tokens(const ConfigFile& file) {
     const json::Object* object = token.if_object();
     const json::Value* content = object == nullptr ? nullptr : object->if_contains("content");
     if (content == nullptr || !content->is_string()) {
-      return file.refuse("an added token is without content");
+      return file.refuse("an added token has no content");
     }
     const std::string text(content->get_string());
     if (std::find(kSpecials.begin(), kSpecials.end(), text) == kSpecials.end()) {
-      return file.refuse(absl::StrCat("the added token ", text, " is not one of BERT's five"));
+      return file.refuse(absl::StrCat("the added token ", text, " is not a BERT special token"));
     }
   }
   return absl::OkStatus();
@@ -133,7 +133,7 @@ absl::StatusOr<std::vector<std::string>> parse_tokenizer_json(std::string_view t
     const int64_t* id = entry.value().if_int64();
     if (id == nullptr || *id < 0 || static_cast<size_t>(*id) >= tokens.size() ||
         !tokens[static_cast<size_t>(*id)].empty()) {
-      return file.refuse("the ids of the vocabulary are not 0, 1, 2 … each once");
+      return file.refuse("the vocabulary's ids must be unique and consecutive from 0");
     }
     tokens[static_cast<size_t>(*id)] = std::string(entry.key());
   }

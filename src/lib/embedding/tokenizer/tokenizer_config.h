@@ -11,23 +11,24 @@
 
 namespace bookstore::embedding {
 
-// What the files beside a BERT's vocabulary say about its texts, as sentence-transformers reads
-// them: tokenizer_config.json decides (its absent members have the defaults of an uncased BERT) and
-// the normaliser of tokenizer.json is not asked; sentence_bert_config.json may lower the case on
-// top and sets the length.
+// Tokenizer settings of a model folder, interpreted as sentence-transformers does.
+// tokenizer_config.json sets the options, with uncased BERT as the default, and the normalizer in
+// tokenizer.json is ignored. sentence_bert_config.json can also enable lowercasing, and overrides
+// the length.
 struct TokenizerConfig {
   TokenizerOptions options;
-  // Ids of a text, [CLS] and [SEP] included, after which it is cut; empty: nothing says so.
+  // Maximum sequence length, including [CLS] and [SEP]. Nullopt if unspecified.
   std::optional<size_t> tokens_max;
 };
 
-// A file that is not there is empty text. InvalidArgument with one sentence that names the file
-// when the tokenizer is not a BERT's or has a form that ours has not.
+// Parses both files; pass an empty string for a missing one. Returns InvalidArgument, naming the
+// file, if the tokenizer is not BERT's or uses an unsupported option.
 absl::StatusOr<TokenizerConfig> parse_tokenizer_config(std::string_view tokenizer_config_json,
                                                        std::string_view sentence_bert_config_json);
 
-// The tokens of tokenizer.json in the order of their ids. InvalidArgument when it is not WordPiece
-// with BERT's rules, when ids are missing, or when it adds tokens to BERT's five.
+// Returns the tokens of tokenizer.json, indexed by id. Returns InvalidArgument if the model is not
+// WordPiece with BERT's settings, if the ids have gaps, or if there are added tokens other than
+// BERT's five special tokens.
 absl::StatusOr<std::vector<std::string>> parse_tokenizer_json(std::string_view tokenizer_json);
 
 }  // namespace bookstore::embedding

@@ -17,26 +17,26 @@ TokenizerOptions options(std::string_view tokenizer_config, std::string_view sen
   return config.ok() ? config->options : TokenizerOptions();
 }
 
-TEST(TokenizerConfig, WhatIsNotSaidIsAnUncasedBert) {
+TEST(TokenizerConfig, DefaultsToUncasedBert) {
   EXPECT_EQ(options(""), TokenizerOptions());
   EXPECT_EQ(options("{}"), TokenizerOptions());
   EXPECT_EQ(options(R"({"strip_accents":null,"tokenizer_class":"BertTokenizerFast"})"),
             TokenizerOptions());
 }
 
-TEST(TokenizerConfig, AccentsGoWhereCapitalsGoUnlessSaidOtherwise) {
+TEST(TokenizerConfig, StripAccentsDefaultsToDoLowerCase) {
   EXPECT_EQ(options(R"({"do_lower_case":false})"),
             (TokenizerOptions{.strips_accents = false, .lowers_case = false}));
   EXPECT_EQ(options(R"({"do_lower_case":false,"strip_accents":true})"),
             (TokenizerOptions{.strips_accents = true, .lowers_case = false}));
   EXPECT_EQ(options(R"({"strip_accents":false,"tokenize_chinese_chars":false})"),
             (TokenizerOptions{.spaces_cjk = false, .strips_accents = false}));
-  // The library lowers before a tokenizer that would not, and leaves it its accents.
+  // sentence-transformers lowercases the text before a cased tokenizer, which keeps the accents.
   EXPECT_EQ(options(R"({"do_lower_case":false})", R"({"do_lower_case":true})"),
             (TokenizerOptions{.strips_accents = false}));
 }
 
-TEST(TokenizerConfig, TheSentenceLengthGoesBeforeTheTokenizers) {
+TEST(TokenizerConfig, MaxSeqLengthOverridesModelMaxLength) {
   const auto length = [](std::string_view tokenizer_config, std::string_view sentence_config) {
     return parse_tokenizer_config(tokenizer_config, sentence_config)->tokens_max;
   };
@@ -47,14 +47,14 @@ TEST(TokenizerConfig, TheSentenceLengthGoesBeforeTheTokenizers) {
   EXPECT_EQ(length(R"({"model_max_length":1000000000000000019884624838656})", ""), std::nullopt);
 }
 
-TEST(TokenizerConfig, AnotherTokenizerIsRefusedInOneSentence) {
+TEST(TokenizerConfig, RejectsUnsupportedTokenizer) {
   for (const auto& [json, why] : std::initializer_list<std::pair<const char*, const char*>>{
            {R"({"tokenizer_class":"MPNetTokenizer"})", "MPNetTokenizer is not BertTokenizer"},
            {R"({"unk_token":"<unk>"})", "unk_token is not [UNK]"},
            {R"({"cls_token":{"content":"<s>"}})", "cls_token is not [CLS]"},
            {R"({"do_basic_tokenize":false})", "do_basic_tokenize"},
-           {R"({"do_lower_case":"yes"})", "do_lower_case is neither true nor false"},
-           {R"({"model_max_length":1})", "model_max_length is not a whole number"},
+           {R"({"do_lower_case":"yes"})", "do_lower_case is not a boolean"},
+           {R"({"model_max_length":1})", "model_max_length is not an integer"},
            {"[]", "not an object"},
            {"{", "tokenizer_config.json: "}}) {
     const auto status = parse_tokenizer_config(json, "").status();
@@ -69,14 +69,14 @@ std::string tokenizer_json(std::string_view vocabulary, std::string_view more = 
                       std::string(more), R"(,"vocab":)", std::string(vocabulary), "}}");
 }
 
-TEST(TokenizerJson, TokensLieAtTheirIds) {
+TEST(TokenizerJson, ReturnsTokensIndexedById) {
   const auto tokens = parse_tokenizer_json(
       tokenizer_json(R"({"b":1,"a":0,"\u00e9":2})", R"(,"max_input_chars_per_word":100)"));
   ASSERT_TRUE(tokens.ok()) << tokens.status();
   EXPECT_THAT(*tokens, ElementsAre("a", "b", "é"));
 }
 
-TEST(TokenizerJson, RefusesWhatIsNoBert) {
+TEST(TokenizerJson, RejectsNonBertTokenizer) {
   for (const std::string& json :
        {tokenizer_json(R"({"a":1})"), tokenizer_json(R"({"a":0,"b":0})"),
         tokenizer_json(R"({"a":-1})"), tokenizer_json(R"({"a":0.5})"), tokenizer_json("[]"),

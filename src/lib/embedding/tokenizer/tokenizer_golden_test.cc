@@ -21,15 +21,15 @@ std::vector<TokenId> read_ids(const json::Value& value) {
   return ids;
 }
 
-// testdata/tokenizer_cases.jsonl: texts that tokenizers get wrong, with the ids that the tokenizers
-// library gives for all-MiniLM-L6-v2 ("ids_as_text" where special tokens as text give others). Made
-// by tools/reference_tokenizer.py --cases, which fills the ids in.
-TEST(TokenizerGolden, EveryCaseHasTheIdsOfTheReference) {
+// testdata/tokenizer_cases.jsonl holds edge cases with the ids that the Hugging Face tokenizers
+// library produces for all-MiniLM-L6-v2. "ids_as_text" is present where SpecialTokens::kAsText
+// gives different ids. `tools/reference_tokenizer.py --cases` fills in the ids.
+TEST(TokenizerGolden, AllCasesMatchReferenceIds) {
   const char* folder = std::getenv("BOOKSTORE_MODEL_DIR");
   if (folder == nullptr) GTEST_SKIP() << "no vocabulary: BOOKSTORE_MODEL_DIR is not set";
   const auto files = ModelFiles::open(folder);
   ASSERT_TRUE(files.ok()) << files.status();
-  ASSERT_TRUE(files->check(kAllMiniLmL6V2).ok()) << "another model has other ids";
+  ASSERT_TRUE(files->check(kAllMiniLmL6V2).ok()) << "the expected ids apply only to the pinned model";
   const auto tokens = files->tokens();
   ASSERT_TRUE(tokens.ok()) << tokens.status();
   const Tokenizer tokenizer(*Vocabulary::make(*tokens));

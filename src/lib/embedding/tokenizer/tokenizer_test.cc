@@ -11,7 +11,7 @@
 namespace bookstore::embedding {
 namespace {
 
-// A vocabulary small enough to read; ids are line numbers from 0.
+// Returns a small vocabulary. Token ids are zero-based line numbers.
 Vocabulary small_vocabulary() {
   std::string text;
   for (const char* token :
@@ -37,44 +37,44 @@ class TokenizerTest : public testing::Test {
   std::vector<TokenId> ids_of_user_text(std::string_view text) const {
     return tokenizer_.encode(text, 256, SpecialTokens::kAsText);
   }
-  // The same token ids as a sentence of known words.
+  // Expects both texts to produce the same token ids.
   void expect_same(std::string_view a, std::string_view b) const { EXPECT_EQ(ids(a), ids(b)) << a; }
 
   const Tokenizer tokenizer_{small_vocabulary()};
 };
 
-TEST_F(TokenizerTest, TheLongestPieceWinsAndTheRestContinuesTheWord) {
+TEST_F(TokenizerTest, MatchesLongestPieceFirst) {
   EXPECT_EQ(ids("bookshop"), (std::vector<TokenId>{kCls, kBook, kShopPart, kSep}));
   EXPECT_EQ(ids("book shops"), (std::vector<TokenId>{kCls, kBook, kShop, kS, kSep}));
   EXPECT_EQ(ids(""), (std::vector<TokenId>{kCls, kSep}));
 }
 
-TEST_F(TokenizerTest, AWordWithOneUnknownPartIsOneUnknown) {
+TEST_F(TokenizerTest, WordWithUnknownPieceBecomesSingleUnk) {
   EXPECT_EQ(ids("bookx a"), (std::vector<TokenId>{kCls, kUnk, kA, kSep}));
 }
 
-TEST_F(TokenizerTest, AWordOfMoreThanAHundredCharactersIsUnknown) {
+TEST_F(TokenizerTest, WordOver100CharactersBecomesUnk) {
   EXPECT_EQ(ids(std::string(100, 'a')).size(), 102u);
   EXPECT_EQ(ids(std::string(101, 'a')), (std::vector<TokenId>{kCls, kUnk, kSep}));
-  // Counted after accents are gone.
+  // The length is measured after accents are stripped.
   std::string accented;
   for (int i = 0; i < 100; ++i) accented += "a\u0301";
   EXPECT_EQ(ids(accented).size(), 102u);
 }
 
-TEST_F(TokenizerTest, SpecialTokensAreCutOutOfTheRawText) {
+TEST_F(TokenizerTest, AsIdsExtractsSpecialTokensBeforeNormalisation) {
   EXPECT_EQ(ids("[MASK]book"), (std::vector<TokenId>{kCls, kMask, kBook, kSep}));
   EXPECT_EQ(ids("a[SEP][PAD]a"), (std::vector<TokenId>{kCls, kA, kSep, kPad, kA, kSep}));
   EXPECT_EQ(ids("[mask]"), (std::vector<TokenId>{kCls, kUnk, kUnk, kUnk, kSep}));
 }
 
-TEST_F(TokenizerTest, InUserTextSpecialTokensAreText) {
+TEST_F(TokenizerTest, AsTextTreatsSpecialTokensAsText) {
   EXPECT_EQ(ids_of_user_text("a[SEP]book"), ids("a [ SEP ] book"));
   EXPECT_EQ(ids_of_user_text("[CLS]"), (std::vector<TokenId>{kCls, kUnk, kUnk, kUnk, kSep}));
   EXPECT_EQ(ids_of_user_text("a book"), ids("a book"));
 }
 
-TEST_F(TokenizerTest, ACasedModelKeepsCaseAndAccents) {
+TEST_F(TokenizerTest, CasedModelKeepsCaseAndAccents) {
   const auto vocabulary =
       Vocabulary::parse("[PAD]\n[UNK]\n[CLS]\n[SEP]\n[MASK]\nA\né\ni\u0307\na\n");
   const auto encode = [&](std::string_view text, TokenizerOptions options) {
@@ -83,31 +83,31 @@ TEST_F(TokenizerTest, ACasedModelKeepsCaseAndAccents) {
   const TokenizerOptions cased = {.strips_accents = false, .lowers_case = false};
   EXPECT_EQ(encode("A", cased), 5);
   EXPECT_EQ(encode("é", cased), 6);
-  EXPECT_EQ(encode("e\u0301", cased), kUnk);  // nothing composes
+  EXPECT_EQ(encode("e\u0301", cased), kUnk);  // The tokenizer never composes characters.
   EXPECT_EQ(encode("A", {.strips_accents = false}), 8);
-  // The one capital whose lower case is two code points.
+  // The only capital letter whose lowercase form has two code points.
   EXPECT_EQ(encode("\u0130", {.strips_accents = false}), 7);
   EXPECT_EQ(encode("\u0130", {.strips_accents = false, .lowers_case = false}), kUnk);
 }
 
-TEST_F(TokenizerTest, CjkIsSpacedOnlyWhereTheModelWantsIt) {
+TEST_F(TokenizerTest, SplitsCjkOnlyWhenEnabled) {
   const Tokenizer joining(small_vocabulary(), {.spaces_cjk = false});
   EXPECT_EQ(ids("中文").size(), 4u);
   EXPECT_EQ(joining.encode("中文", 16, SpecialTokens::kAsText),
             (std::vector<TokenId>{kCls, kUnk, kSep}));
 }
 
-TEST_F(TokenizerTest, AccentsCaseAndCompositionDoNotMatter) {
+TEST_F(TokenizerTest, UncasedModelIgnoresAccentsCaseAndComposition) {
   expect_same("\u00C9tude", "etude");
   expect_same("E\u0301TUDE", "etude");
-  expect_same("\u0130stanbul", "istanbul");  // I with dot: a mark, then lower case
+  expect_same("\u0130stanbul", "istanbul");  // Dotted I decomposes into I and a combining mark.
   expect_same("STRASSE", "strasse");
-  EXPECT_NE(ids("straße"), ids("strasse"));     // sharp s is a letter of its own
-  expect_same("\uD55C", "\u1112\u1161\u11AB");  // a Hangul syllable is its jamo
-  expect_same("\u03A3\u03A3", "\u03C3\u03C3");  // no final sigma
+  EXPECT_NE(ids("straße"), ids("strasse"));  // Sharp s is not expanded.
+  expect_same("\uD55C", "\u1112\u1161\u11AB");  // A Hangul syllable decomposes into jamo.
+  expect_same("\u03A3\u03A3", "\u03C3\u03C3");  // No final-sigma rule.
 }
 
-TEST_F(TokenizerTest, InvisibleCharactersJoinAndSpacesSplit) {
+TEST_F(TokenizerTest, DropsInvisibleCharactersAndSplitsAtWhitespace) {
   expect_same("bo\u00ADok", "book");  // soft hyphen
   expect_same("bo\u200D\uFEFFok", "book");
   expect_same(std::string_view("bo\0ok", 5), "book");
@@ -115,18 +115,18 @@ TEST_F(TokenizerTest, InvisibleCharactersJoinAndSpacesSplit) {
   expect_same("bo\xFFok", "book");  // not UTF-8
 }
 
-TEST_F(TokenizerTest, PunctuationAndCjkStandAlone) {
+TEST_F(TokenizerTest, SplitsAroundPunctuationAndCjk) {
   expect_same("a!a.", "a ! a .");
   expect_same("a中文a", "a 中 文 a");
 }
 
-TEST_F(TokenizerTest, CutToTheLengthWithBothEnds) {
+TEST_F(TokenizerTest, TruncationKeepsClsAndSep) {
   EXPECT_EQ(ids("a a a a", 4), (std::vector<TokenId>{kCls, kA, kA, kSep}));
   EXPECT_EQ(ids("bookshop", 3), (std::vector<TokenId>{kCls, kBook, kSep}));
   EXPECT_EQ(ids("a", 2), (std::vector<TokenId>{kCls, kSep}));
 }
 
-TEST(Vocabulary, RefusesWhatCannotBeAVocabulary) {
+TEST(Vocabulary, RejectsInvalidVocabulary) {
   const std::string specials = "[PAD]\n[UNK]\n[CLS]\n[SEP]\n[MASK]\n";
   EXPECT_TRUE(Vocabulary::parse(specials).ok());
   EXPECT_FALSE(Vocabulary::parse("").ok());
@@ -137,7 +137,7 @@ TEST(Vocabulary, RefusesWhatCannotBeAVocabulary) {
   EXPECT_EQ(Vocabulary::parse("[PAD]\r\n[UNK]\r\n[CLS]\r\n[SEP]\r\n[MASK]\r\n")->size(), 5u);
 }
 
-RC_GTEST_PROP(Unicode, AnyBytesDecodeAndOnlyGoodOnesSurvive, (const std::string& bytes)) {
+RC_GTEST_PROP(Unicode, DecodedArbitraryBytesRoundTrip, (const std::string& bytes)) {
   const std::u32string text = base::utf8::decode(bytes);
   RC_ASSERT(text.size() <= bytes.size());
   std::string again;
@@ -145,9 +145,9 @@ RC_GTEST_PROP(Unicode, AnyBytesDecodeAndOnlyGoodOnesSurvive, (const std::string&
   RC_ASSERT(base::utf8::decode(again) == text);
 }
 
-RC_GTEST_PROP(Unicode, DecomposingTwiceChangesNothing, ()) {
+RC_GTEST_PROP(Unicode, DecomposeIsIdempotent, ()) {
   std::u32string text;
-  // Mostly letters with marks, where order and composition matter.
+  // Mostly letters with combining marks, where order and composition matter.
   const auto code_point = rc::gen::oneOf(
       rc::gen::inRange<uint32_t>(0x41, 0x250), rc::gen::inRange<uint32_t>(0x300, 0x370),
       rc::gen::inRange<uint32_t>(0x1E00, 0x2000), rc::gen::inRange<uint32_t>(0xAC00, 0xD7B0),
@@ -159,8 +159,8 @@ RC_GTEST_PROP(Unicode, DecomposingTwiceChangesNothing, ()) {
   RC_ASSERT(again == text);
 }
 
-// Whatever people write: it stays between one [CLS] and one [SEP] and holds no mask.
-RC_GTEST_PROP(Tokenizer, UserTextNeverEndsOrMasksItself, ()) {
+// No special token appears between the leading [CLS] and the trailing [SEP].
+RC_GTEST_PROP(Tokenizer, UserTextCannotInjectSpecialTokens, ()) {
   static const Tokenizer tokenizer(small_vocabulary());
   const auto parts = *rc::gen::container<std::vector<std::string>>(rc::gen::element<std::string>(
       "[SEP]", "[CLS]", "[MASK]", "[PAD]", "[", "]", "SEP", "[SE\u00ADP]", "a", " ", "book"));
@@ -172,9 +172,9 @@ RC_GTEST_PROP(Tokenizer, UserTextNeverEndsOrMasksItself, ()) {
   }
 }
 
-// What is dropped leaves no trace, so it also makes no difference which way through the code, the
-// one for ASCII or the one for everything, a text takes.
-RC_GTEST_PROP(Tokenizer, AnInvisibleCharacterAnywhereChangesNothing, ()) {
+// The inserted characters are not ASCII, so this also checks that the ASCII fast path and the
+// general path produce the same ids.
+RC_GTEST_PROP(Tokenizer, InvisibleCharactersDoNotChangeIds, ()) {
   const auto options = *rc::gen::element(
       TokenizerOptions{}, TokenizerOptions{.strips_accents = false, .lowers_case = false});
   const Tokenizer tokenizer(small_vocabulary(), options);
@@ -192,7 +192,7 @@ RC_GTEST_PROP(Tokenizer, AnInvisibleCharacterAnywhereChangesNothing, ()) {
             tokenizer.encode(interrupted, length, SpecialTokens::kAsText));
 }
 
-RC_GTEST_PROP(Tokenizer, AShorterLimitGivesABeginningOfTheLonger, (const std::string& text)) {
+RC_GTEST_PROP(Tokenizer, TruncatedOutputIsPrefixOfFullOutput, (const std::string& text)) {
   static const Tokenizer tokenizer(small_vocabulary());
   const auto specials = *rc::gen::element(SpecialTokens::kAsText, SpecialTokens::kAsIds);
   const auto whole = tokenizer.encode(text, 256, specials);

@@ -19,7 +19,7 @@ struct Pair {
 };
 struct Decomposition {
   char32_t from;
-  uint16_t offset, length;  // in kDecomposed
+  uint16_t offset, length;  // Range in kDecomposed.
 };
 
 #include "embedding/tokenizer/unicode_tables.inc"
@@ -47,7 +47,8 @@ uint8_t combining_class(char32_t c) {
   return range == nullptr ? 0 : range->combining_class;
 }
 
-// Unicode, section 3.12: a syllable is arithmetic on its leading, vowel and trailing jamo.
+// Hangul syllables decompose arithmetically into leading, vowel and trailing jamo (Unicode, section
+// 3.12).
 constexpr char32_t kSyllables = 0xAC00, kLeads = 0x1100, kVowels = 0x1161, kTrails = 0x11A7;
 constexpr char32_t kVowelCount = 21, kTrailCount = 28, kSyllableCount = 19 * 21 * 28;
 
@@ -79,7 +80,7 @@ bool is_space(char32_t c) {
 }
 
 bool is_cjk(char32_t c) {
-  // Extension E begins at U+2B820; the reference says U+2B920, and ids are equal only with that.
+  // Extension E starts at U+2B820, but the reference tokenizer uses U+2B920 and the ids must match.
   return (c >= 0x4E00 && c <= 0x9FFF) || (c >= 0x3400 && c <= 0x4DBF) ||
          (c >= 0x20000 && c <= 0x2A6DF) || (c >= 0x2A700 && c <= 0x2B73F) ||
          (c >= 0x2B740 && c <= 0x2B81F) || (c >= 0x2B920 && c <= 0x2CEAF) ||
@@ -104,7 +105,7 @@ void decompose(std::u32string& text) {
   std::u32string out;
   out.reserve(text.size());
   for (const char32_t c : text) append_decomposed(c, out);
-  // Canonical order: within each run of nonzero classes, by class, equal ones as they came.
+  // Canonical ordering: stably sorts each run of nonzero combining classes.
   for (auto run = out.begin(); run != out.end();) {
     if (combining_class(*run) == 0) {
       ++run;

@@ -2,23 +2,24 @@
 
 #include <string>
 
-// The few Unicode facts that the tokenizer needs, each in the Unicode version that the reference
-// tokenizer has it in (tools/make_unicode_tables.py says which). Pure; any thread.
+// Unicode character properties for the tokenizer and for title matching. Each uses the same Unicode
+// version as the reference tokenizer (see tools/make_unicode_tables.py). Pure and thread-safe.
 namespace bookstore::embedding {
 
-// Control, format and private use characters, and U+FFFD: they vanish and join their neighbours.
+// True for control, format and private-use characters and U+FFFD, which the tokenizer removes
+// without splitting the word.
 bool is_dropped(char32_t code_point);
-// White_Space of Unicode.
+// True for the White_Space property.
 bool is_space(char32_t code_point);
-// The eight ranges that BERT splits into single characters. Neither kana nor Hangul.
+// True for the eight CJK ranges that BERT splits into single characters. Excludes kana and Hangul.
 bool is_cjk(char32_t code_point);
-// Categories P*, and the ASCII symbols $+<=>^`|~.
+// True for the categories P* and the ASCII symbols $+<=>^`|~.
 bool is_punctuation(char32_t code_point);
-// Category Mn.
+// True for the category Mn (nonspacing mark).
 bool is_accent(char32_t code_point);
-// One code point to one: there is no final sigma and nothing grows.
+// Returns the one-to-one lowercase mapping, without the final-sigma rule or expansions.
 char32_t lower_case(char32_t code_point);
-// Canonical decomposition with canonical order (NFD), in place.
+// Converts `text` to NFD in place.
 void decompose(std::u32string& text);
 
 }  // namespace bookstore::embedding

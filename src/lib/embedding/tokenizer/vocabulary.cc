@@ -9,7 +9,7 @@
 namespace bookstore::embedding {
 namespace {
 
-// A longer word is one [UNK]; in code points, after normalising.
+// Maximum word length in code points after normalisation. A longer word becomes [UNK].
 constexpr size_t kWordMax = 100;
 constexpr std::string_view kContinuation = "##";
 
@@ -54,7 +54,7 @@ absl::Status Vocabulary::add(std::string_view token) {
   piece_bytes_max_ = std::max(piece_bytes_max_, piece.size());
   if (!(continues ? continuations_ : starts_).emplace(piece, id).second) {
     return absl::InvalidArgumentError(
-        absl::StrCat("vocabulary: token ", size_, " repeats an earlier one"));
+        absl::StrCat("vocabulary: token ", size_, " is a duplicate"));
   }
   return absl::OkStatus();
 }
@@ -63,7 +63,7 @@ absl::Status Vocabulary::find_specials() {
   for (const char* name : {"[PAD]", "[UNK]", "[CLS]", "[SEP]", "[MASK]"}) {
     const auto found = starts_.find(name);
     if (found == starts_.end()) {
-      return absl::InvalidArgumentError(absl::StrCat("vocabulary: there is no ", name));
+      return absl::InvalidArgumentError(absl::StrCat("vocabulary: missing special token ", name));
     }
     specials_.push_back({name, found->second});
   }
@@ -78,7 +78,7 @@ bool Vocabulary::match(const Word& word, std::vector<TokenId>& out) const {
   for (size_t first = 0; first < word.length();) {
     const size_t from = word.starts[first];
     const Map& map = first == 0 ? starts_ : continuations_;
-    size_t end = word.length();  // one past the piece's last code point
+    size_t end = word.length();  // One past the piece's last code point.
     for (; end > first; --end) {
       const size_t to = end == word.length() ? bytes.size() : word.starts[end];
       if (to - from > piece_bytes_max_) continue;

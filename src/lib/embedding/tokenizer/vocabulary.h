@@ -15,7 +15,7 @@ namespace bookstore::embedding {
 
 using TokenId = int32_t;
 
-// One normalised word in UTF-8, with the offset of each of its code points.
+// A normalised word in UTF-8, with the byte offset of each code point.
 struct Word {
   std::string bytes;
   std::vector<size_t> starts;
@@ -35,20 +35,21 @@ struct SpecialToken {
   TokenId id;
 };
 
-// The lines of a vocab.txt: each line's number is its token's id.
+// Splits vocab.txt into tokens. A token's id is its zero-based line number.
 std::vector<std::string> split_vocabulary(std::string_view text);
 
-// The pieces of WordPiece and how a word falls into them. Immutable; any thread.
+// WordPiece vocabulary, which splits words into pieces for Tokenizer. Immutable and thread-safe.
 class Vocabulary {
  public:
-  // Tokens whose place is their id. InvalidArgument when one is empty or appears twice, or when one
-  // of [PAD] [UNK] [CLS] [SEP] [MASK] is missing.
+  // Builds the vocabulary from tokens indexed by id. Returns InvalidArgument if a token is empty or
+  // duplicated, or if [PAD], [UNK], [CLS], [SEP] or [MASK] is missing.
   static absl::StatusOr<Vocabulary> make(std::span<const std::string> tokens);
   static absl::StatusOr<Vocabulary> parse(std::string_view vocab_txt) {
     return make(split_vocabulary(vocab_txt));
   }
 
-  // Greedy longest match; one [UNK] for a word that is too long or has a part that is no piece.
+  // Appends the ids of the word's pieces, by greedy longest match. Appends a single [UNK] if the
+  // word is too long or cannot be matched completely.
   void append_pieces(const Word& word, std::vector<TokenId>& out) const;
 
   const std::vector<SpecialToken>& specials() const { return specials_; }
@@ -64,11 +65,11 @@ class Vocabulary {
 
   absl::Status add(std::string_view token);
   absl::Status find_specials();
-  // False when a part of the word is no piece; `out` then holds the pieces before it.
+  // Returns false if part of the word matches no piece. `out` then holds the pieces matched so far.
   bool match(const Word& word, std::vector<TokenId>& out) const;
 
-  Map starts_;         // pieces that begin a word
-  Map continuations_;  // the others, without their "##"
+  Map starts_;  // Word-initial pieces.
+  Map continuations_;  // Continuation pieces, without the "##" prefix.
   std::vector<SpecialToken> specials_;
   size_t size_ = 0;
   size_t piece_bytes_max_ = 0;

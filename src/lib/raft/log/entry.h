@@ -9,10 +9,11 @@
 
 namespace bookstore::raft {
 
-// kConfChange holds one change, kConfChangeV2 any (raft/membership/conf_change.h); both take effect
-// when they are applied, not when they are appended.
+// A kConfChange entry holds one change and a kConfChangeV2 entry any number
+// (raft/membership/conf_change.h). Both take effect when applied, not when appended.
 enum class EntryKind : uint8_t { kNormal, kConfChange, kConfChangeV2 };
 
+// Entry is one record of the Raft log. Copies share the payload.
 struct Entry {
   Term term = 0;
   Index index = 0;
@@ -24,17 +25,19 @@ struct Entry {
   friend bool operator==(const Entry&, const Entry&) = default;
 };
 
-// What an entry counts against a size limit: its bytes and a little for itself.
+// Returns the size of `entry` for size limits: its payload plus a fixed overhead.
 inline uint64_t entry_bytes(const Entry& entry) {
   constexpr uint64_t kOverhead = 24;
   return entry.data.size() + kOverhead;
 }
 
+// Returns the sum of entry_bytes().
 uint64_t entries_bytes(std::span<const Entry> entries);
-// Without the overhead: an entry that says nothing weighs nothing.
+// Returns the total payload size, without overhead. Empty entries count as zero.
 uint64_t payload_bytes(std::span<const Entry> entries);
 
-// How many of the first entries fit into max_bytes; at least one where there is one.
+// Returns the length of the longest prefix that fits in `max_bytes`, but at least 1 unless
+// `entries` is empty.
 size_t count_within(std::span<const Entry> entries, uint64_t max_bytes);
 
 }  // namespace bookstore::raft

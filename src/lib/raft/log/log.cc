@@ -34,7 +34,8 @@ EntryId Log::last_id() const {
 }
 
 std::optional<Term> Log::term(Index index) const {
-  // Storage may still hold what has been cut since, or what a snapshot on its way there replaces.
+  // Storage may still hold entries that were truncated or that a pending snapshot replaces, so the
+  // unstable log takes precedence.
   const bool decided = index >= unstable_.offset() || unstable_.snapshot() != nullptr;
   return decided ? unstable_.term(index) : storage_.term(index);
 }
@@ -69,7 +70,7 @@ bool Log::read(Index from, Index to, uint64_t max_bytes, std::vector<Entry>* out
   }
   std::span<const Entry> rest = unstable_.slice(from, to);
   rest = rest.first(count_within(rest, max_bytes - used));
-  // The one entry that is always given was given already.
+  // Storage already supplied the one entry that may exceed the limit.
   if (used > 0 && entries_bytes(rest) > max_bytes - used) return true;
   out->insert(out->end(), rest.begin(), rest.end());
   return true;
@@ -82,7 +83,7 @@ std::optional<Index> Log::follow(EntryId before, std::span<const Entry> entries,
                                      [this](const Entry& entry) { return !holds(entry.id()); });
   if (conflict != entries.end()) {
     BOOKSTORE_CHECK(conflict->index > committed_, "entry ", conflict->index,
-                    " contradicts a committed one (up to ", committed_, ")");
+                    " conflicts with a committed entry (commit index ", committed_, ")");
     append({conflict, entries.end()});
   }
   commit_to(std::min(commit, last));
@@ -92,14 +93,14 @@ std::optional<Index> Log::follow(EntryId before, std::span<const Entry> entries,
 void Log::append(std::span<const Entry> entries) {
   if (entries.empty()) return;
   BOOKSTORE_CHECK(entries.front().index > committed_, entries.front().index,
-                  " would cut what is committed up to ", committed_);
+                  " would truncate entries committed up to ", committed_);
   unstable_.truncate_and_append(entries);
 }
 
 EntryId Log::last_not_above(Index index, Term limit) const {
   for (; index > 0; --index) {
     const std::optional<Term> ours = term(index);
-    // Compacted: a match is possible, its term is not known.
+    // The entry is compacted. It may match, but its term is unknown.
     if (!ours.has_value()) return {0, index};
     if (*ours <= limit) return {*ours, index};
   }
@@ -108,8 +109,8 @@ EntryId Log::last_not_above(Index index, Term limit) const {
 
 void Log::commit_to(Index index) {
   if (index <= committed_) return;
-  BOOKSTORE_CHECK(index <= last_index(), "commit ", index, " is beyond the log's end ",
-                  last_index(), ": was it damaged, cut or lost?");
+  BOOKSTORE_CHECK(index <= last_index(), "commit ", index, " exceeds the last index ",
+                  last_index(), ": the log may be corrupt, truncated or lost");
   committed_ = index;
 }
 
@@ -120,7 +121,7 @@ bool Log::commit_own(Index index, Term term) {
 }
 
 void Log::applied_to(Index index, uint64_t bytes) {
-  BOOKSTORE_CHECK(index >= applied_ && index <= committed_, index, " of ", applied_, "…",
+  BOOKSTORE_CHECK(index >= applied_ && index <= committed_, "applied index ", index, " is outside ", applied_, "…",
                   committed_);
   applied_ = index;
   applying_ = std::max(applying_, index);
@@ -139,7 +140,7 @@ bool Log::has_unapplied_conf_change() const {
   for (Index from = applied_ + 1; from <= committed_;) {
     std::vector<Entry> page;
     const bool readable = read(from, committed_ + 1, max_applying_bytes_, &page);
-    BOOKSTORE_CHECK(readable && !page.empty(), from, " is committed, not applied and not there");
+    BOOKSTORE_CHECK(readable && !page.empty(), from, " is committed and unapplied but missing from the log");
     if (std::any_of(page.begin(), page.end(), [](const Entry& e) { return e.is_conf_change(); })) {
       return true;
     }
@@ -153,7 +154,7 @@ Index Log::max_appliable(bool allow_unstable) const {
 }
 
 bool Log::has_next_committed(bool allow_unstable) const {
-  // Entries after a snapshot wait until that is applied.
+  // A pending snapshot must be applied before the entries that follow it.
   return !applying_paused_ && unstable_.snapshot() == nullptr &&
          applying_ < max_appliable(allow_unstable);
 }
@@ -166,10 +167,10 @@ void Log::next_committed(bool allow_unstable, std::vector<Entry>* out) const {
 }
 
 void Log::accept_applying(Index index, uint64_t bytes, bool allow_unstable) {
-  BOOKSTORE_CHECK(index <= committed_, index, " is beyond ", committed_);
+  BOOKSTORE_CHECK(index <= committed_, index, " exceeds the commit index ", committed_);
   applying_ = index;
   applying_bytes_ += bytes;
-  // Cut short by the limit, or at it.
+  // Pause if the size limit is reached or if it truncated this batch.
   applying_paused_ =
       applying_bytes_ >= max_applying_bytes_ || index < max_appliable(allow_unstable);
   check();

@@ -9,22 +9,25 @@
 
 namespace bookstore::raft {
 
-// The whole log: storage below, the unstable end above, and how far it is committed and applied.
-// Invariant, CHECKed after each change: applied <= applying <= committed <= last_index().
+// Log is Core's view of the Raft log: the durable prefix in Storage, the unstable suffix in memory,
+// and the commit and applied indexes. It corresponds to raftLog in etcd-io/raft. Not thread-safe.
+//
+// Invariant (CHECKed): applied <= applying <= committed <= last_index().
 class Log {
  public:
-  // At most max_applying_bytes of committed entries are out for application at a time (but always
-  // one entry).
+  // `storage` must outlive the log. At most `max_applying_bytes` of committed entries are being
+  // applied at a time, except that one entry is always allowed.
   Log(const Storage& storage, uint64_t max_applying_bytes);
 
   Index first_index() const;
-  // Storage ends where the unstable end begins.
+  // The unstable log starts where storage ends, so it determines the last index even when empty.
   Index last_index() const { return unstable_.next() - 1; }
   EntryId last_id() const;
-  // For [first_index() - 1, last_index()].
+  // Returns the term at `index`, or nullopt outside [first_index() - 1, last_index()].
   std::optional<Term> term(Index index) const;
   bool holds(EntryId id) const { return term(id.index) == id.term; }
-  // A candidate whose log ends at `theirs` is not behind us (raft paper §5.4.1).
+  // Returns true if a log that ends at `candidate_last` is at least as up to date as this one (Raft
+  // paper §5.4.1).
   bool is_up_to_date(EntryId theirs) const;
   SnapshotPtr snapshot() const;
 
@@ -33,32 +36,41 @@ class Log {
   Index applied() const { return applied_; }
   Index applying() const { return applying_; }
 
-  // Appends [from, to) as far as it fits into max_bytes; false when `from` is compacted.
+  // Appends the entries in [from, to) to `out`, up to `max_bytes` but at least one. Returns false
+  // if `from` is compacted.
   [[nodiscard]] bool read(Index from, Index to, uint64_t max_bytes, std::vector<Entry>* out) const;
 
-  // The leader's entries after `before`: nothing when our log does not hold `before`, else the
-  // index of the last of them. What conflicts is cut; committed entries never are.
+  // Handles AppendEntries. Returns nullopt if the log does not contain `before`. Otherwise
+  // truncates conflicting entries, appends the new ones, advances the commit index and returns the
+  // index of the last entry in the request. CHECK-fails on a conflict with a committed entry.
   std::optional<Index> follow(EntryId before, std::span<const Entry> entries, Index commit);
+  // Appends `entries`, replacing any uncommitted entries from their first index on.
   void append(std::span<const Entry> entries);
-  // The last entry at or before `index` whose term is not above `term`: where two logs may meet.
-  // Term 0 when it is compacted.
+  // Returns the last entry at or before `index` whose term is at most `term`, which is the best
+  // guess for where two logs match. The returned term is 0 if that entry is compacted.
   EntryId last_not_above(Index index, Term term) const;
 
+  // Raises the commit index; never lowers it. CHECK-fails if `index` exceeds last_index().
   void commit_to(Index index);
-  // Commits `index` when it is new and its term is `term` (raft paper §5.4.2: a leader counts
-  // replicas for entries of its own term only).
+  // Commits `index` and returns true if it is above the commit index and its term is `term`. A
+  // leader counts replicas only for entries of its own term (Raft paper §5.4.2).
   bool commit_own(Index index, Term term);
+  // Records that entries up to `index`, with a total size of `bytes`, were applied.
   void applied_to(Index index, uint64_t bytes);
+  // Replaces the whole log with `snapshot`.
   void restore(SnapshotPtr snapshot);
-  // Does any committed entry that is not applied change the configuration?
+  // Returns true if a committed but unapplied entry is a configuration change.
   bool has_unapplied_conf_change() const;
 
   Unstable& unstable() { return unstable_; }
   const Unstable& unstable() const { return unstable_; }
 
-  // Appends the committed entries to be applied next. Only durable ones unless `allow_unstable`.
+  // Returns true if committed entries are ready to be applied. Unless `allow_unstable` is set, only
+  // durable entries qualify.
   bool has_next_committed(bool allow_unstable) const;
+  // Appends those entries to `out`, subject to max_applying_bytes.
   void next_committed(bool allow_unstable, std::vector<Entry>* out) const;
+  // Records that entries up to `index`, of total size `bytes`, were passed to the application.
   void accept_applying(Index index, uint64_t bytes, bool allow_unstable);
 
  private:
@@ -72,7 +84,7 @@ class Log {
   Index applied_;
   uint64_t max_applying_bytes_;
   uint64_t applying_bytes_ = 0;
-  bool applying_paused_ = false;  // the limit is reached until something is applied
+  bool applying_paused_ = false;  // Set at the size limit; re-evaluated by applied_to().
 };
 
 }  // namespace bookstore::raft

@@ -24,7 +24,7 @@ std::vector<Index> indexes(const std::vector<Entry>& entries) {
   return found;
 }
 
-// Three entries in storage, three above it.
+// A log with three durable and three unstable entries.
 class LogTest : public ::testing::Test {
  protected:
   LogTest() {
@@ -38,49 +38,49 @@ class LogTest : public ::testing::Test {
     return indexes(out);
   }
 
-  static constexpr uint64_t kOne = 32;  // what an entry of eight bytes counts
+  static constexpr uint64_t kOne = 32;  // entry_bytes() of an entry with an 8-byte payload.
   MemoryStorage storage_;
   std::unique_ptr<Log> log_;
 };
 
-TEST_F(LogTest, ReadsAcrossStorageAndWhatIsNotDurableYet) {
+TEST_F(LogTest, ReadSpansStorageAndUnstableEntries) {
   EXPECT_THAT(read(1, 7, kNoLimit), ElementsAre(1, 2, 3, 4, 5, 6));
   EXPECT_THAT(read(3, 5, kNoLimit), ElementsAre(3, 4));
   EXPECT_EQ(log_->last_id(), (EntryId{2, 6}));
 }
 
-TEST_F(LogTest, ALimitCutsAnywhereButLeavesOneEntry) {
+TEST_F(LogTest, ReadRespectsSizeLimitButReturnsAtLeastOneEntry) {
   EXPECT_THAT(read(1, 7, 0), ElementsAre(1));
   EXPECT_THAT(read(5, 7, 1), ElementsAre(5));
   EXPECT_THAT(read(1, 7, 3 * kOne), ElementsAre(1, 2, 3));
-  EXPECT_THAT(read(1, 7, 3 * kOne + 1), ElementsAre(1, 2, 3)) << "the next does not fit any more";
+  EXPECT_THAT(read(1, 7, 3 * kOne + 1), ElementsAre(1, 2, 3)) << "the fourth entry does not fit";
   EXPECT_THAT(read(1, 7, 5 * kOne), ElementsAre(1, 2, 3, 4, 5));
 }
 
-TEST_F(LogTest, FollowsALeaderThatAgreesAndCutsWhatContradictsIt) {
-  EXPECT_EQ(log_->follow({1, 4}, entries_from(5, {2}), 3), 5u) << "we have it already";
+TEST_F(LogTest, MaybeAppendKeepsMatchingEntriesAndTruncatesConflicts) {
+  EXPECT_EQ(log_->follow({1, 4}, entries_from(5, {2}), 3), 5u) << "the entry is already present";
   EXPECT_EQ(log_->last_index(), 6u);
   EXPECT_EQ(log_->committed(), 3u);
   EXPECT_EQ(log_->follow({1, 4}, entries_from(5, {3}), 9), 5u);
   EXPECT_EQ(log_->last_id(), (EntryId{3, 5}));
-  EXPECT_EQ(log_->committed(), 5u) << "never past what this leader has shown us";
+  EXPECT_EQ(log_->committed(), 5u) << "capped at the last entry of the request";
   EXPECT_EQ(log_->follow({2, 4}, {}, 9), std::nullopt);
 }
 
-TEST_F(LogTest, OnlyEntriesOfTheOwnTermAreCommittedByCounting) {
+TEST_F(LogTest, MaybeCommitRequiresEntryOfGivenTerm) {
   EXPECT_FALSE(log_->commit_own(4, 2));
   EXPECT_TRUE(log_->commit_own(5, 2));
   EXPECT_EQ(log_->committed(), 5u);
-  EXPECT_FALSE(log_->commit_own(5, 2)) << "no news";
+  EXPECT_FALSE(log_->commit_own(5, 2)) << "already committed";
 }
 
-TEST_F(LogTest, TheHintSkipsWholeTerms) {
+TEST_F(LogTest, FindConflictByTermSkipsWholeTerms) {
   EXPECT_EQ(log_->last_not_above(6, 1), (EntryId{1, 4}));
   EXPECT_EQ(log_->last_not_above(6, 2), (EntryId{2, 6}));
   EXPECT_EQ(log_->last_not_above(6, 0), (EntryId{0, 0}));
 }
 
-TEST_F(LogTest, ALateConfirmationOfAnOverwrittenEntrySaysNothing) {
+TEST_F(LogTest, StableToIgnoresOverwrittenEntries) {
   log_->unstable().accept();
   EXPECT_TRUE(log_->follow({1, 4}, entries_from(5, {3}), 0).has_value());
   log_->unstable().stable_to({2, 6});
@@ -90,21 +90,21 @@ TEST_F(LogTest, ALateConfirmationOfAnOverwrittenEntrySaysNothing) {
   EXPECT_EQ(log_->unstable().offset(), 5u);
 }
 
-TEST_F(LogTest, WhatIsOutForApplicationIsBounded) {
+TEST_F(LogTest, LimitsBytesBeingApplied) {
   Log log(storage_, 2 * kOne);
   log.commit_to(3);
   std::vector<Entry> first;
   log.next_committed(true, &first);
   EXPECT_THAT(first, SizeIs(2));
   log.accept_applying(2, entries_bytes(first), true);
-  EXPECT_FALSE(log.has_next_committed(true)) << "until something is applied";
+  EXPECT_FALSE(log.has_next_committed(true)) << "paused until entries are applied";
   log.applied_to(2, entries_bytes(first));
   std::vector<Entry> second;
   log.next_committed(true, &second);
   EXPECT_THAT(indexes(second), ElementsAre(3));
 }
 
-TEST_F(LogTest, ASnapshotReplacesEverything) {
+TEST_F(LogTest, RestoreReplacesAllEntries) {
   log_->restore(std::make_shared<Snapshot>(Snapshot{{5, 20}, {}, {}}));
   EXPECT_EQ(log_->first_index(), 21u);
   EXPECT_EQ(log_->last_id(), (EntryId{5, 20}));
@@ -113,19 +113,19 @@ TEST_F(LogTest, ASnapshotReplacesEverything) {
   EXPECT_FALSE(log_->read(20, 21, kNoLimit, &out));
 }
 
-TEST_F(LogTest, ACompactedEntryIsNotReadAndItsTermIsNotKnown) {
+TEST_F(LogTest, CompactionKeepsOnlyTermOfLastCompactedEntry) {
   log_->commit_to(3);
   ASSERT_TRUE(storage_.compact(2));
   EXPECT_FALSE(storage_.compact(2));
   EXPECT_EQ(log_->first_index(), 3u);
-  EXPECT_EQ(log_->term(2), 1u) << "it is needed to append after it";
+  EXPECT_EQ(log_->term(2), 1u) << "needed to match the next append";
   EXPECT_EQ(log_->term(1), std::nullopt);
 }
 
-TEST_F(LogTest, DiesRatherThanCutWhatIsCommitted) {
+TEST_F(LogTest, AbortsOnConflictWithCommittedEntryOrCommitBeyondEnd) {
   log_->commit_to(5);
-  EXPECT_DEATH((void)log_->follow({1, 4}, entries_from(5, {9}), 5), "contradicts a committed");
-  EXPECT_DEATH(log_->commit_to(7), "damaged, cut or lost");
+  EXPECT_DEATH((void)log_->follow({1, 4}, entries_from(5, {9}), 5), "conflicts with a committed");
+  EXPECT_DEATH(log_->commit_to(7), "corrupt, truncated or lost");
 }
 
 }  // namespace

@@ -25,17 +25,17 @@ bool MemoryStorage::read(Index from, Index to, uint64_t max_bytes, std::vector<E
 }
 
 void MemoryStorage::append(std::span<const Entry> entries) {
-  // What the snapshot already stands for is not kept.
+  // Skip entries that are already compacted.
   while (!entries.empty() && entries.front().index <= before_.index) entries = entries.subspan(1);
   if (entries.empty()) return;
   const Index from = entries.front().index;
-  BOOKSTORE_CHECK(from <= last_index() + 1, "a gap from ", last_index(), " to ", from);
+  BOOKSTORE_CHECK(from <= last_index() + 1, "log gap from ", last_index(), " to ", from);
   entries_.resize(from - first_index());
   entries_.insert(entries_.end(), entries.begin(), entries.end());
 }
 
 void MemoryStorage::truncate_to(Index index) {
-  BOOKSTORE_CHECK(index >= before_.index && index <= last_index(), index, " of ", before_.index,
+  BOOKSTORE_CHECK(index >= before_.index && index <= last_index(), index, " is outside ", before_.index,
                   "…", last_index());
   entries_.resize(index - before_.index);
 }
@@ -50,7 +50,7 @@ bool MemoryStorage::install(SnapshotPtr snapshot) {
 
 bool MemoryStorage::compact(Index index) {
   if (index <= before_.index) return false;
-  BOOKSTORE_CHECK(index <= last_index(), index, " is beyond ", last_index());
+  BOOKSTORE_CHECK(index <= last_index(), index, " exceeds the last index ", last_index());
   const EntryId last = {*term(index), index};
   entries_.erase(entries_.begin(),
                  entries_.begin() + static_cast<std::ptrdiff_t>(index - before_.index));

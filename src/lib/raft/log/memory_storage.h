@@ -7,11 +7,12 @@
 
 namespace bookstore::raft {
 
-// A log in memory, for tests, scripts and benchmarks. Not thread safe.
+// MemoryStorage is an in-memory Storage for tests, conformance scripts and benchmarks. Not
+// thread-safe.
 class MemoryStorage : public Storage {
  public:
   MemoryStorage() = default;
-  // A group that starts with an empty log and this configuration.
+  // Starts with an empty log and the given configuration.
   explicit MemoryStorage(ConfState config);
 
   Start start() const override { return {hard_state_, snapshot_->config}; }
@@ -23,19 +24,19 @@ class MemoryStorage : public Storage {
   SnapshotPtr snapshot() const override { return snapshot_; }
 
   void set_hard_state(const HardState& state) { hard_state_ = state; }
-  // Overwrites from the first new entry on; leaves no gap.
+  // Appends `entries`, replacing existing entries from their first index on. CHECK-fails on a gap.
   void append(std::span<const Entry> entries);
-  // Forgets the entries after `index`, which is not before first_index() - 1.
+  // Discards the entries after `index`, which must be in [first_index() - 1, last_index()].
   void truncate_to(Index index);
-  // False when we have a newer one.
+  // Replaces the log with `snapshot`. Returns false if it is not newer than the current snapshot.
   [[nodiscard]] bool install(SnapshotPtr snapshot);
-  // A snapshot of our own state, of an entry that we hold; the entries stay.
+  // Stores a locally created snapshot of an entry in the log. Does not discard entries.
   void keep(SnapshotPtr snapshot) { snapshot_ = std::move(snapshot); }
-  // Forgets the entries up to `index`; false when they are forgotten.
+  // Discards the entries up to and including `index`. Returns false if they are already compacted.
   [[nodiscard]] bool compact(Index index);
 
  private:
-  EntryId before_;              // the entry before entries_[0]
+  EntryId before_;  // The entry that precedes entries_[0].
   std::vector<Entry> entries_;  // Invariant: entries_[i].index == before_.index + 1 + i
   HardState hard_state_;
   SnapshotPtr snapshot_ = std::make_shared<Snapshot>();

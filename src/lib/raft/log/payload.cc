@@ -18,7 +18,7 @@ std::string_view Payload::bytes() const {
 }
 
 void Payload::release() {
-  // Whoever sees that it is the only user can have no rival, and is spared the locked instruction.
+  // A sole owner cannot race with another thread, so it skips the atomic read-modify-write.
   const bool last = block_->uses.load(std::memory_order_acquire) == 1 ||
                     block_->uses.fetch_sub(1, std::memory_order_acq_rel) == 1;
   if (!last) return;

@@ -7,9 +7,9 @@
 
 namespace bookstore::raft {
 
-// The immutable bytes of an entry, shared by every copy of it: the log's, the messages', the
-// storage's. One allocation for the bytes and their counter, none when there are no bytes.
-// Copies may be used and dropped on any thread.
+// Payload is an immutable, reference-counted byte string that the log, messages and storage share.
+// The bytes and the count take one allocation, and an empty payload takes none. Different copies
+// may be used and destroyed on different threads.
 class Payload {
  public:
   Payload() = default;
@@ -33,14 +33,14 @@ class Payload {
  private:
   struct Block {
     std::atomic<size_t> uses;
-    size_t size;  // of the bytes, which follow the block
+    size_t size;  // Number of bytes, which are stored directly after the block.
   };
   void share() const {
     if (block_ != nullptr) block_->uses.fetch_add(1, std::memory_order_relaxed);
   }
   void release();
 
-  Block* block_ = nullptr;  // null: no bytes
+  Block* block_ = nullptr;  // Null if empty.
 };
 
 }  // namespace bookstore::raft

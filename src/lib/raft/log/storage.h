@@ -7,10 +7,12 @@
 
 namespace bookstore::raft {
 
-// The durable log as the core reads it. Called from the core's thread only; what a call returns
-// must already be durable. "Compacted" is an answer; a storage that cannot read (damage, an I/O
-// error) must not answer at all: an empty prefix instead of an error has cost others committed
-// entries, so the process stops or the node is taken out of service first.
+// Storage is the read-only interface through which Core accesses the durable log. It is called only
+// from Core's thread, and must return only durable data.
+//
+// There is no error result. If an implementation cannot read (corruption or an I/O error), it must
+// stop the process or take the node out of service. Reporting such a failure as a compacted or
+// empty log has lost committed entries in other Raft implementations.
 class Storage {
  public:
   virtual ~Storage() = default;
@@ -19,20 +21,20 @@ class Storage {
     HardState hard_state;
     ConfState config;
   };
-  // What the last run left behind.
+  // Returns the persisted hard state and configuration.
   virtual Start start() const = 0;
 
-  // The first entry that can be read; the one before it is the snapshot's, whose term is known.
+  // Returns the first readable index. Only the term of the preceding entry is still available.
   virtual Index first_index() const = 0;
-  // first_index() - 1 when there are no entries.
+  // Returns the last index, or first_index() - 1 if there are no entries.
   virtual Index last_index() const = 0;
-  // For [first_index() - 1, last_index()]; nothing below (compacted) or above.
+  // Returns the term at `index`, or nullopt outside [first_index() - 1, last_index()].
   virtual std::optional<Term> term(Index index) const = 0;
-  // Appends [from, to) to `out`, as many as fit into max_bytes but at least one. False when `from`
-  // is compacted. to <= last_index() + 1, from < to.
+  // Appends the entries in [from, to) to `out`, up to `max_bytes` but at least one. Returns false
+  // if `from` is compacted. Requires from < to <= last_index() + 1.
   [[nodiscard]] virtual bool read(Index from, Index to, uint64_t max_bytes,
                                   std::vector<Entry>* out) const = 0;
-  // The newest snapshot; null while it is being made (the core asks again later).
+  // Returns the latest snapshot, or null while it is being created; Core then retries later.
   virtual SnapshotPtr snapshot() const = 0;
 };
 

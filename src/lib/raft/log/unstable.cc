@@ -59,7 +59,7 @@ void Unstable::restore(SnapshotPtr snapshot) {
 
 void Unstable::truncate_and_append(std::span<const Entry> entries) {
   const Index from = entries.front().index;
-  BOOKSTORE_CHECK(from <= next(), "a gap from ", next(), " to ", from);
+  BOOKSTORE_CHECK(from <= next(), "log gap from ", next(), " to ", from);
   if (from <= offset_) {
     entries_.clear();
     offset_ = from;

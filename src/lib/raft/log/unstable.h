@@ -8,10 +8,11 @@
 
 namespace bookstore::raft {
 
-// The end of the log that storage has not confirmed yet, and a snapshot on its way there.
+// Unstable holds the entries and the snapshot that are not yet durable in Storage. It is part of
+// Log. Not thread-safe.
 //
-//   offset_          in_progress_                 next
-//     | being written      | not handed out yet    |
+//   offset_              in_progress_             next()
+//      | being written        | not yet in a Ready   |
 //
 // Invariant: entries_[i].index == offset_ + i; offset_ <= in_progress_ <= next().
 class Unstable {
@@ -22,21 +23,24 @@ class Unstable {
   Index next() const { return offset_ + entries_.size(); }
   bool empty() const { return entries_.empty(); }
   const SnapshotPtr& snapshot() const { return snapshot_; }
-  // Where a snapshot decides it.
+  // Returns the index after the pending snapshot, or nullopt if there is none.
   std::optional<Index> first_index() const;
+  // Returns the term at `index`, or nullopt if it is neither an unstable entry nor the snapshot.
   std::optional<Term> term(Index index) const;
-  // [from, to) inside [offset, next].
+  // Returns the entries in [from, to). Requires offset() <= from <= to <= next().
   std::span<const Entry> slice(Index from, Index to) const;
 
-  // Not handed to storage yet.
+  // Return the entries and the snapshot that have not been passed to storage yet.
   std::span<const Entry> next_entries() const { return slice(in_progress_, next()); }
   SnapshotPtr next_snapshot() const { return snapshot_in_progress_ ? nullptr : snapshot_; }
-  // Handed to storage just now.
+  // Marks all current entries and the snapshot as being written.
   void accept();
 
-  // Durable up to this entry. Ignored unless this very entry is here: an answer for an entry that
-  // has been overwritten since says nothing (async_storage_writes_append_aba_race).
+  // Drops the entries up to `id`, which are now durable. Does nothing unless exactly this entry is
+  // present, because it may have been overwritten since the write began (etcd's
+  // async_storage_writes_append_aba_race).
   void stable_to(EntryId id);
+  // Drops the pending snapshot if its index is `index`.
   void stable_snapshot(Index index);
 
   void restore(SnapshotPtr snapshot);

@@ -97,7 +97,7 @@ void Changer::make_learner(NodeId id, ChangedConfiguration* to) const {
   const auto [member, added] = to->progress.try_emplace(id, newcomer(true));
   if (!added && (member->second.is_learner || to->config.learners_next.contains(id))) return;
   to->config.voters.incoming.erase(id);
-  // It still votes in the outgoing half, so it can only be one when that is left.
+  // An outgoing voter can become a learner only when the joint configuration is left.
   if (to->config.voters.outgoing.contains(id)) {
     to->config.learners_next.insert(id);
   } else {
@@ -115,7 +115,7 @@ void Changer::remove(NodeId id, ChangedConfiguration* to) const {
 
 Progress Changer::newcomer(bool learner) const {
   Progress progress = tracker_.fresh(0, std::max<Index>(last_index_, 1), learner);
-  // Or CheckQuorum could depose us before it had a chance to speak.
+  // Otherwise CheckQuorum could make the leader step down before the new member has responded.
   progress.recently_active = true;
   return progress;
 }

@@ -10,32 +10,33 @@
 
 namespace bookstore::raft {
 
-// The result of a configuration change, not installed yet.
+// A new configuration and its progress map, to be passed to Tracker::install().
 struct ChangedConfiguration {
   Configuration config;
   ProgressMap progress;
 };
-// Or why the change is refused (a verdict on what was asked: nothing has changed).
+// Holds the new configuration, or the reason why the change is invalid.
 using ChangeResult = std::variant<ChangedConfiguration, std::string>;
 
-// The algebra of membership (thesis §4; joint consensus §4.3): pure functions of the tracker.
-// A member that was not there starts to be probed at `last_index`.
+// Changer computes configuration changes (thesis §4; joint consensus, §4.3) without modifying the
+// tracker, which must outlive it. New members are probed starting at `last_index`.
 class Changer {
  public:
   Changer(const Tracker& tracker, Index last_index) : tracker_(tracker), last_index_(last_index) {}
 
-  // At most one voter more or less, any number of learners; refused while joint.
+  // Changes at most one voter and any number of learners. Fails in a joint configuration.
   ChangeResult simple(const std::vector<NodeChange>& changes) const;
-  // The present voters become the outgoing half.
+  // Enters a joint configuration in which the current voters are the outgoing voters.
   ChangeResult enter_joint(bool auto_leave, const std::vector<NodeChange>& changes) const;
+  // Drops the outgoing voters and turns learners_next into learners.
   ChangeResult leave_joint() const;
-  // Whichever of the three `change` asks for.
+  // Calls simple(), enter_joint() or leave_joint(), as `change` requires.
   ChangeResult apply(const ConfChange& change) const;
-  // The configuration of a snapshot, with empty progress for every member.
+  // Builds the configuration stored in a snapshot, with initial progress for every member.
   ChangedConfiguration restore(const ConfState& state) const;
 
  private:
-  // Empty, or why not.
+  // Applies `changes` to `*to`. Returns an error message, or nullopt on success.
   std::optional<std::string> change(const std::vector<NodeChange>& changes,
                                     ChangedConfiguration* to) const;
   void make_voter(NodeId id, ChangedConfiguration* to) const;

@@ -28,9 +28,9 @@ std::vector<NodeChange> some_changes(base::Random& random) {
   return changes;
 }
 
-// One joint step and the same changes made one by one end in the same configuration, whenever
-// both are allowed.
-TEST(Changer, AJointStepEndsWhereSingleStepsEnd) {
+// A joint change and the same changes applied one at a time yield the same configuration whenever
+// both are valid.
+TEST(Changer, JointChangeEqualsSequenceOfSimpleChanges) {
   base::SeededRandom random(3);
   int compared = 0;
   for (int round = 0; round < 3'000; ++round) {
@@ -45,7 +45,7 @@ TEST(Changer, AJointStepEndsWhereSingleStepsEnd) {
     for (const NodeChange& change : changes) {
       ChangeResult step = Changer(single, 20).simple({change});
       allowed = std::holds_alternative<ChangedConfiguration>(step);
-      if (!allowed) break;  // it would have removed the last voter on the way
+      if (!allowed) break;  // This step would remove the last voter.
       take(single, std::move(step));
     }
     if (!allowed) continue;
@@ -55,7 +55,7 @@ TEST(Changer, AJointStepEndsWhereSingleStepsEnd) {
   EXPECT_GT(compared, 1'000);
 }
 
-TEST(Changer, AnyConfigurationSurvivesItsSnapshot) {
+TEST(Changer, ConfigurationRoundTripsThroughConfState) {
   base::SeededRandom random(4);
   for (int round = 0; round < 3'000; ++round) {
     Tracker tracker = tracker_with({{1, 2, 3, 4}, {}, {5}, {}, false});
@@ -69,7 +69,7 @@ TEST(Changer, AnyConfigurationSurvivesItsSnapshot) {
   }
 }
 
-TEST(Changer, ADemotedVoterVotesInTheOutgoingHalfUntilItIsLeft) {
+TEST(Changer, DemotedVoterBecomesLearnerOnLeavingJointConfig) {
   Tracker tracker = tracker_with({{1, 2, 3}, {}, {}, {}, false});
   take(tracker, Changer(tracker, 20).enter_joint(true, *parse_changes("l1 v4")));
   EXPECT_EQ(tracker.config().to_string(), "voters=(2 3 4)&&(1 2 3) learners_next=(1) autoleave");
@@ -79,7 +79,7 @@ TEST(Changer, ADemotedVoterVotesInTheOutgoingHalfUntilItIsLeft) {
   EXPECT_TRUE(tracker.find(1)->is_learner);
 }
 
-TEST(ConfChange, SurvivesItsBytesAndRefusesDamage) {
+TEST(ConfChange, EncodingRoundTripsAndRejectsTruncation) {
   const ConfChange change{Transition::kExplicit, *parse_changes("v1 l2 r300 u4"), "who asked"};
   const std::string bytes = change.encode();
   EXPECT_EQ(ConfChange::decode(bytes), change);
@@ -90,14 +90,14 @@ TEST(ConfChange, SurvivesItsBytesAndRefusesDamage) {
   EXPECT_TRUE(ConfChange::decode("")->leaves_joint());
 }
 
-TEST(ConfChange, MoreThanOneChangeNeedsAJointStep) {
+TEST(ConfChange, MultipleChangesOrNonAutoTransitionEnterJointConfig) {
   EXPECT_EQ((ConfChange{Transition::kAuto, *parse_changes("v1"), ""}).enters_joint(), std::nullopt);
   EXPECT_EQ((ConfChange{Transition::kAuto, *parse_changes("v1 v2"), ""}).enters_joint(), true);
   EXPECT_EQ((ConfChange{Transition::kImplicit, *parse_changes("v1"), ""}).enters_joint(), true);
   EXPECT_EQ((ConfChange{Transition::kExplicit, {}, ""}).enters_joint(), false);
 }
 
-TEST(ConfChange, ParsesWhatItPrintsAndNothingElse) {
+TEST(ConfChange, ParsesPrintedFormAndRejectsInvalidText) {
   EXPECT_EQ(to_string(*parse_changes(" v1  l2\nr3 u4 ")), "v1 l2 r3 u4");
   EXPECT_EQ(parse_changes("v"), std::nullopt);
   EXPECT_EQ(parse_changes("x1"), std::nullopt);

@@ -11,7 +11,7 @@ namespace bookstore::raft {
 namespace {
 
 constexpr uint8_t kChangeVersion = 1;
-constexpr std::string_view kLetters = "vrul";  // by ConfChangeKind
+constexpr std::string_view kLetters = "vrul";  // Indexed by ConfChangeKind.
 
 }  // namespace
 
@@ -43,7 +43,7 @@ std::optional<ConfChange> ConfChange::decode(std::string_view bytes) {
   if (transition > static_cast<uint8_t>(Transition::kExplicit)) return std::nullopt;
   change.transition = static_cast<Transition>(transition);
   const uint64_t count = in.varint();
-  if (count > in.remaining()) return std::nullopt;  // each takes two bytes at least
+  if (count > in.remaining()) return std::nullopt;  // Each change takes at least two bytes.
   for (uint64_t i = 0; i < count; ++i) {
     const uint8_t kind = in.u8();
     if (kind >= kLetters.size()) return std::nullopt;

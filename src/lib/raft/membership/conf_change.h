@@ -10,39 +10,46 @@
 
 namespace bookstore::raft {
 
+// Configuration changes as they are proposed and stored in log entries. Changer applies them.
 enum class ConfChangeKind : uint8_t { kAddVoter = 0, kRemove = 1, kUpdate = 2, kAddLearner = 3 };
 
 struct NodeChange {
   ConfChangeKind kind = ConfChangeKind::kAddVoter;
-  NodeId node = 0;  // zero: the application refused this change; it is skipped
+  NodeId node = 0;  // 0 if the application rejected this change; it is then skipped.
   friend bool operator==(const NodeChange&, const NodeChange&) = default;
 };
 
-// How a change goes through joint consensus. kAuto: only when it needs to (more than one change),
-// and leaves it by itself. kImplicit: always, leaves by itself. kExplicit: always, and stays
-// joint until an empty change is proposed.
+// How a change uses joint consensus.
+// - kAuto: enters a joint configuration only for multiple changes, and leaves it automatically.
+// - kImplicit: always enters a joint configuration, and leaves it automatically.
+// - kExplicit: always enters a joint configuration, and stays until an empty change is proposed.
 enum class Transition : uint8_t { kAuto = 0, kImplicit = 1, kExplicit = 2 };
 
-// The content of a configuration entry. No changes and kAuto: leave the joint configuration.
+// ConfChange is the payload of a configuration entry. An empty kAuto change leaves the joint
+// configuration.
 struct ConfChange {
   Transition transition = Transition::kAuto;
   std::vector<NodeChange> changes;
-  std::string context;  // the application's, not read here
+  std::string context;  // Opaque application data.
 
   bool leaves_joint() const { return changes.empty() && transition == Transition::kAuto; }
-  // Whether it enters a joint configuration, and if so whether that is left automatically.
+  // Returns nullopt if the change does not enter a joint configuration. Otherwise returns whether
+  // that configuration is left automatically.
   std::optional<bool> enters_joint() const;
 
-  // The entry's bytes: none for "leave", else version, transition, changes, context.
+  // Encodes version, transition, changes and context. A leave-joint change without context encodes
+  // as the empty string.
   std::string encode() const;
-  // Empty on anything encode() cannot have made.
+  // Returns nullopt if `bytes` is malformed.
   static std::optional<ConfChange> decode(std::string_view bytes);
 
   friend bool operator==(const ConfChange&, const ConfChange&) = default;
 };
 
-// "v1 l2 r3 u4": make 1 a voter, 2 a learner, remove 3, update 4 (which changes nothing here).
+// Formats changes in etcd's notation. "v1 l2 r3 u4" makes 1 a voter and 2 a learner, removes 3 and
+// updates 4 (a no-op for Raft).
 std::string to_string(const std::vector<NodeChange>& changes);
+// Parses that notation. Returns nullopt on a syntax error.
 std::optional<std::vector<NodeChange>> parse_changes(std::string_view text);
 
 }  // namespace bookstore::raft

@@ -35,14 +35,14 @@ ConfState Configuration::state() const {
 
 std::string Configuration::problem() const {
   for (const NodeId id : learners) {
-    if (voters.contains(id)) return absl::StrCat(id, " votes and learns");
+    if (voters.contains(id)) return absl::StrCat(id, " is both a voter and a learner");
   }
   for (const NodeId id : learners_next) {
     const bool leaving = voters.outgoing.contains(id) && !voters.incoming.contains(id);
-    if (!leaving) return absl::StrCat(id, " cannot become a learner");
+    if (!leaving) return absl::StrCat(id, " is in learners_next but is not an outgoing-only voter");
   }
   if (voters.joint()) return {};
-  return auto_leave || !learners_next.empty() ? "not joint, and yet to be left" : "";
+  return auto_leave || !learners_next.empty() ? "auto_leave and learners_next require a joint configuration" : "";
 }
 
 void Configuration::check() const {

@@ -8,7 +8,7 @@
 
 namespace bookstore::raft {
 
-// A configuration as it is stored in snapshots: lists, ascending.
+// ConfState is the form of a Configuration that snapshots store: ascending lists of node ids.
 struct ConfState {
   std::vector<NodeId> voters;
   std::vector<NodeId> voters_outgoing;
@@ -16,30 +16,33 @@ struct ConfState {
   std::vector<NodeId> learners_next;
   bool auto_leave = false;
 
-  // "Voters:[1 2 3] VotersOutgoing:[] Learners:[] LearnersNext:[] AutoLeave:false"
+  // Example: "Voters:[1 2 3] VotersOutgoing:[] Learners:[] LearnersNext:[] AutoLeave:false"
   std::string to_string() const;
   friend bool operator==(const ConfState&, const ConfState&) = default;
 };
 
-// Who votes and who only listens. Invariants, CHECKed by check():
-//   learners are no voters; learners_next are outgoing voters and become learners when the joint
-//   configuration is left; both auto_leave and learners_next need a joint configuration.
+// Configuration is the set of voters and learners of a cluster. Invariants, enforced by check():
+// - No learner is a voter.
+// - learners_next are outgoing-only voters. They become learners on leaving the joint
+//   configuration.
+// - auto_leave and learners_next are set only in a joint configuration.
 struct Configuration {
   JointVoters voters;
   NodeSet learners;
   NodeSet learners_next;
   bool auto_leave = false;
 
+  // CHECK-fails if `state` violates an invariant.
   static Configuration from(const ConfState& state);
-  // For a state that came over the network: ask problem().
+  // Skips the check, for untrusted input. Call validation_error() on the result.
   static Configuration from_unchecked(const ConfState& state);
   ConfState state() const;
   bool is_member(NodeId id) const { return voters.contains(id) || learners.contains(id); }
-  // Which invariant does not hold; empty when all do.
+  // Describes the first violated invariant, or returns an empty string if all hold.
   std::string problem() const;
   void check() const;
 
-  // "voters=(2)&&(1) learners=(4) learners_next=(1) autoleave"
+  // Example: "voters=(2)&&(1) learners=(4) learners_next=(1) autoleave"
   std::string to_string() const;
   friend bool operator==(const Configuration&, const Configuration&) = default;
 };

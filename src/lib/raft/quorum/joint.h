@@ -7,8 +7,8 @@
 
 namespace bookstore::raft {
 
-// The voters of a configuration: one majority, or two while it changes (joint consensus, raft
-// paper §6, thesis §4.3). Every decision needs a majority of both halves; `outgoing` is empty when
+// JointVoters holds the voters of a configuration: one set, or two during joint consensus (Raft
+// paper §6, thesis §4.3). Elections and commits need a majority of each set. `outgoing` is empty if
 // the configuration is not joint.
 struct JointVoters {
   NodeSet incoming;
@@ -18,18 +18,19 @@ struct JointVoters {
   bool contains(NodeId id) const { return incoming.contains(id) || outgoing.contains(id); }
   NodeSet all() const;
 
-  // "(1 2 3)" or "(1 2 3)&&(1)"
+  // Example: "(1 2 3)" or "(1 2 3)&&(1)"
   std::string to_string() const;
 
   friend bool operator==(const JointVoters&, const JointVoters&) = default;
 };
 
+// Returns the largest index acknowledged by a majority of both sets.
 template <AckedIndex Acked>
 Index committed_index(const JointVoters& voters, const Acked& acked) {
   return std::min(committed_index(voters.incoming, acked), committed_index(voters.outgoing, acked));
 }
 
-// Lost when either half is lost, won when both are won.
+// Returns kLost if either vote is lost, kWon if both are won, and kPending otherwise.
 VoteResult both(VoteResult incoming, VoteResult outgoing);
 
 template <CastVote Vote>

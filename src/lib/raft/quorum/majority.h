@@ -11,27 +11,28 @@
 
 namespace bookstore::raft {
 
+// Commit index and election result for one set of voters. joint.h combines two sets.
 enum class VoteResult : uint8_t { kPending, kLost, kWon };
 const char* to_string(VoteResult result);
 
-// More than half of n.
+// Returns the smallest number that is more than half of `n`.
 inline size_t majority_of(size_t n) {
   return n / 2 + 1;
 }
 
-// What a voter has acknowledged; nothing when we have not heard from it.
+// Callable that returns a voter's acknowledged index, or nullopt if it is unknown.
 template <class F>
 concept AckedIndex = std::is_invocable_r_v<std::optional<Index>, F, NodeId>;
-// What a voter has answered; nothing while it has not.
+// Callable that returns whether a voter granted its vote, or nullopt if it has not responded.
 template <class F>
 concept CastVote = std::is_invocable_r_v<std::optional<bool>, F, NodeId>;
 
-// The (n/2+1)-th largest of `acked`, which it reorders.
+// Returns the (n/2+1)-th largest value of `acked`, which must not be empty. Reorders `acked`.
 Index majority_index(std::span<Index> acked);
 
-// The largest index that a majority of `voters` has acknowledged (raft paper §5.3, §5.4.2: whoever
-// commits by it must also check the term). The empty majority agrees to everything, which is what
-// makes an empty half of a joint configuration disappear.
+// Returns the largest index that a majority of `voters` has acknowledged (Raft paper §5.3). The
+// caller must check the entry's term before committing it (§5.4.2). Returns kMaxIndex for an empty
+// set, so that an empty half of a joint configuration has no effect.
 template <AckedIndex Acked>
 Index committed_index(const NodeSet& voters, const Acked& acked) {
   constexpr size_t kOnStack = 9;
@@ -50,8 +51,8 @@ Index committed_index(const NodeSet& voters, const Acked& acked) {
 
 VoteResult vote_result(size_t voters, size_t granted, size_t rejected);
 
-// Won as soon as a majority has granted, lost as soon as none can any more. The empty majority
-// grants everything.
+// Returns kWon once a majority has granted its vote, kLost once that is impossible, and kPending
+// otherwise. An empty set always wins.
 template <CastVote Vote>
 VoteResult vote_result(const NodeSet& voters, const Vote& vote) {
   size_t granted = 0;

@@ -18,7 +18,7 @@ auto look_up(const Acked& acked) {
   };
 }
 
-// The definition, slowly: an index is committed when more than half hold it.
+// Reference implementation: an index is committed if more than half of the voters have it.
 Index committed_by_definition(const NodeSet& voters, const Acked& acked) {
   if (voters.empty()) return kEveryIndex;
   Index best = 0;
@@ -38,7 +38,7 @@ NodeSet some_voters(base::Random& random, size_t max) {
   return voters;
 }
 
-TEST(Quorum, TheCommittedIndexIsWhatTheDefinitionSays) {
+TEST(Quorum, CommittedIndexMatchesReferenceImplementation) {
   base::SeededRandom random(7);
   for (int round = 0; round < 20'000; ++round) {
     const JointVoters voters{some_voters(random, 12), some_voters(random, 12)};
@@ -54,7 +54,7 @@ TEST(Quorum, TheCommittedIndexIsWhatTheDefinitionSays) {
   }
 }
 
-TEST(Quorum, AVoteIsWonOrLostOnlyWhenTheMissingAnswersCannotChangeIt) {
+TEST(Quorum, VoteIsDecidedOnlyWhenMissingVotesCannotChangeResult) {
   base::SeededRandom random(8);
   for (int round = 0; round < 5'000; ++round) {
     const JointVoters voters{some_voters(random, 5), some_voters(random, 5)};
@@ -85,7 +85,7 @@ TEST(Quorum, AVoteIsWonOrLostOnlyWhenTheMissingAnswersCannotChangeIt) {
   }
 }
 
-TEST(Quorum, AnEmptyHalfChangesNothing) {
+TEST(Quorum, EmptyOutgoingSetHasNoEffect) {
   const JointVoters plain{NodeSet{1, 2, 3}, {}};
   const Acked acked{{1, 10}, {2, 9}};
   EXPECT_EQ(committed_index(plain, look_up(acked)),
@@ -94,7 +94,7 @@ TEST(Quorum, AnEmptyHalfChangesNothing) {
   EXPECT_EQ((JointVoters{NodeSet{2, 3}, NodeSet{1}}).to_string(), "(2 3)&&(1)");
 }
 
-TEST(Majority, OfElevenVotersSixDecide) {
+TEST(Majority, CommittedIndexOfElevenVotersIsSixthLargest) {
   NodeSet voters;
   for (NodeId id = 1; id <= 11; ++id) voters.insert(id);
   const auto acked = [](NodeId id) { return std::optional<Index>(10 * id); };

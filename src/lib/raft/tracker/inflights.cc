@@ -7,7 +7,7 @@ namespace bookstore::raft {
 void Inflights::add(Index last, uint64_t bytes) {
   BOOKSTORE_CHECK(!full(), messages_.size(), " messages, ", bytes_, " bytes in flight");
   BOOKSTORE_CHECK(messages_.empty() || messages_.back().last < last, messages_.back().last,
-                  " then ", last);
+                  " is already in flight; cannot add ", last);
   messages_.push_back({last, bytes});
   bytes_ += bytes;
 }
@@ -17,7 +17,7 @@ void Inflights::free_up_to(Index index) {
     bytes_ -= messages_.front().bytes;
     messages_.pop_front();
   }
-  BOOKSTORE_CHECK(!messages_.empty() || bytes_ == 0, bytes_, " bytes of no message");
+  BOOKSTORE_CHECK(!messages_.empty() || bytes_ == 0, bytes_, " bytes are counted but the window is empty");
 }
 
 void Inflights::clear() {

@@ -8,17 +8,17 @@
 
 namespace bookstore::raft {
 
-// The append messages on their way to one follower: the window of replication's flow control
-// (thesis §10.2.1). Bounded by a number of messages and, where max_bytes is not zero, by bytes; a
-// message may overrun the byte limit, the next one may not follow it.
+// Inflights is the flow control window of unacknowledged append messages to one follower (thesis
+// §10.2.1). It limits the number of messages and, unless `max_bytes` is 0, their size. The last
+// message added may exceed the byte limit. Not thread-safe.
 class Inflights {
  public:
   Inflights(size_t max_messages, uint64_t max_bytes)
       : max_messages_(max_messages), max_bytes_(max_bytes) {}
 
-  // A message whose last entry is `last`. Must not be full().
+  // Records a message whose last entry is `last`. Requires !full().
   void add(Index last, uint64_t bytes);
-  // The follower holds everything up to `index`.
+  // Removes the messages whose entries are all at or below the acknowledged `index`.
   void free_up_to(Index index);
   void clear();
 
@@ -36,7 +36,7 @@ class Inflights {
   size_t max_messages_;
   uint64_t max_bytes_;
   std::deque<InFlight> messages_;  // Invariant: `last` strictly ascending.
-  uint64_t bytes_ = 0;             // Invariant: the sum of messages_' bytes.
+  uint64_t bytes_ = 0;  // Invariant: the sum of the bytes in messages_.
 };
 
 }  // namespace bookstore::raft

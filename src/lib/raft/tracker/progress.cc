@@ -36,7 +36,7 @@ void Progress::enter(ProgressState state) {
 }
 
 void Progress::become_probe() {
-  // A snapshot that was sent and not reported as failed has brought the follower there.
+  // Assume that a snapshot arrived unless it was reported as failed.
   const Index snapshot = state_ == ProgressState::kSnapshot ? pending_snapshot_ : 0;
   enter(ProgressState::kProbe);
   next_ = std::max(match_, snapshot) + 1;
@@ -68,7 +68,8 @@ void Progress::sent_entries(size_t entries, uint64_t bytes) {
     next_ += entries;
     inflights_.add(next_ - 1, bytes);
   }
-  // With a full window this message was the last, or an empty one that finds out what arrived.
+  // The window is full if this message filled it, or if it was an empty append sent to detect lost
+  // messages.
   append_paused_ = inflights_.full();
 }
 
@@ -90,8 +91,9 @@ bool Progress::decrease(Index rejected, Index hint) {
     if (rejected <= match_) return false;
     next_ = match_ + 1;
   } else {
-    // One probe is on its way at a time: a refusal of any other is late. And of what it has
-    // acknowledged: there is nothing to try, a damaged log says so itself (raft/log_repair.h).
+    // Only one probe is in flight, so a rejection of any other index is stale. A rejection at or
+    // below match_ is ignored too: a follower that lost entries sends a repair request instead
+    // (raft/log_repair.h).
     if (next_ - 1 != rejected || rejected <= match_) return false;
     next_ = std::max(std::min(rejected, hint + 1), match_ + 1);
     append_paused_ = false;

@@ -8,16 +8,17 @@
 
 namespace bookstore::raft {
 
-// probe: we do not know where the follower's log meets ours, one message at a time.
-// replicate: we do, and entries are sent ahead of their acknowledgement.
-// snapshot: our log begins behind what it needs, it is being sent a snapshot.
+// Replication state of a follower.
+// - kProbe: the last matching index is unknown, so the leader sends one append at a time.
+// - kReplicate: the leader pipelines appends without waiting for acknowledgements.
+// - kSnapshot: the follower needs compacted entries, and a snapshot is being sent.
 enum class ProgressState : uint8_t { kProbe, kReplicate, kSnapshot };
 const char* to_string(ProgressState state);
 
-// What the leader believes about one follower (raft paper §5.3 nextIndex and matchIndex).
-// Invariants, CHECKed after each change:
-//   match < next: everything in between is in flight
-//   snapshot: next == pending_snapshot + 1
+// Progress is the leader's view of one follower (nextIndex and matchIndex, Raft paper §5.3). Not
+// thread-safe. Invariants:
+// - match < next (CHECKed after each change). Entries between the two are in flight.
+// - become_snapshot() sets next to pending_snapshot + 1.
 class Progress {
  public:
   Progress(Index match, Index next, const Inflights& window, bool learner);
@@ -29,25 +30,27 @@ class Progress {
   const Inflights& inflights() const { return inflights_; }
 
   bool is_learner = false;
-  // Heard of since the last CheckQuorum round.
+  // True if the follower has responded since the last CheckQuorum round.
   bool recently_active = false;
 
   void become_probe();
   void become_replicate();
   void become_snapshot(Index snapshot);
 
-  // An append of `entries` entries from next() on was sent (probe and replicate only).
+  // Records an append of `entries` entries starting at next(). Not allowed in kSnapshot.
   void sent_entries(size_t entries, uint64_t bytes);
-  // Can `commit`, sent now, still move the follower's commit index?
+  // Returns true if sending `commit` now could advance the follower's commit index.
   bool can_bump_commit(Index commit) const;
   void sent_commit(Index commit) { sent_commit_ = commit; }
 
-  // The follower holds our log up to `index`; false when we knew.
+  // Records that the follower's log matches up to `index`. Returns false if match() did not
+  // advance.
   bool update(Index index);
-  // The follower refused the append at `rejected` and guesses that its log meets ours at `hint`.
-  // False when the refusal is an old one.
+  // Lowers next() after the follower rejected the append whose previous index was `rejected`.
+  // `hint` is the highest index at which the logs may match. Returns false if the rejection is
+  // stale.
   bool decrease(Index rejected, Index hint);
-  // Its log was damaged: where it may meet ours, at `hint`, has to be found out again.
+  // Resets match() to 0 and probes from `hint`, because the follower's log was corrupt.
   void lost_entries(Index hint);
   void free_inflights(Index index) { inflights_.free_up_to(index); }
 
@@ -56,7 +59,7 @@ class Progress {
   void resume_appends() { append_paused_ = false; }
   void snapshot_failed() { pending_snapshot_ = 0; }
 
-  // "StateReplicate match=14 next=18 paused inflight=3[full]"
+  // Example: "StateReplicate match=14 next=18 paused inflight=3[full]"
   std::string to_string() const;
 
  private:
@@ -65,13 +68,13 @@ class Progress {
 
   Index match_;
   Index next_;
-  // The highest commit index in flight to the follower. Falls back with next_ where messages
-  // are believed lost.
+  // Highest commit index in flight to the follower. Lowered with next_ when messages are presumed
+  // lost.
   Index sent_commit_ = 0;
   Index pending_snapshot_ = 0;
   ProgressState state_ = ProgressState::kProbe;
-  // Set after a probe, or once the window is full; a heartbeat's answer or an acknowledgement lifts
-  // it, so that a lost message stops nobody for ever.
+  // Set after a probe or when the window is full. A heartbeat response or an acknowledgement clears
+  // it, so a lost message cannot stall replication permanently.
   bool append_paused_ = false;
   Inflights inflights_;
 };

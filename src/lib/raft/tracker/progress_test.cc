@@ -11,15 +11,15 @@ Progress follower(Index match, Index next, size_t window = 4, uint64_t max_bytes
   return progress;
 }
 
-TEST(Progress, AProbeSendsOneMessageAndWaits) {
+TEST(Progress, ProbePausesAfterOneMessage) {
   Progress progress = follower(3, 6);
   progress.sent_entries(2, 100);
   EXPECT_EQ(progress.to_string(), "StateProbe match=3 next=6 paused");
-  progress.resume_appends();  // a heartbeat was answered
+  progress.resume_appends();  // As on a heartbeat response.
   EXPECT_FALSE(progress.paused());
 }
 
-TEST(Progress, ReplicationRunsAheadUntilTheWindowIsFull) {
+TEST(Progress, ReplicatePipelinesUntilWindowIsFull) {
   Progress progress = follower(3, 6, 2);
   progress.become_replicate();
   progress.sent_entries(1, 10);
@@ -31,16 +31,16 @@ TEST(Progress, ReplicationRunsAheadUntilTheWindowIsFull) {
   EXPECT_EQ(progress.to_string(), "StateReplicate match=4 next=8 inflight=1");
 }
 
-TEST(Progress, BytesFillTheWindowToo) {
+TEST(Progress, ByteLimitFillsWindow) {
   Progress progress = follower(0, 1, 100, 64);
   progress.become_replicate();
   progress.sent_entries(1, 60);
   EXPECT_FALSE(progress.paused());
-  progress.sent_entries(1, 60);  // overruns the limit, the next may not follow
+  progress.sent_entries(1, 60);  // Exceeds the limit, which blocks the next message.
   EXPECT_TRUE(progress.paused());
 }
 
-TEST(Progress, ALateRefusalIsIgnored) {
+TEST(Progress, IgnoresStaleRejection) {
   Progress replicating = follower(5, 9);
   replicating.become_replicate();
   EXPECT_FALSE(replicating.decrease(5, 4));
@@ -53,13 +53,13 @@ TEST(Progress, ALateRefusalIsIgnored) {
   EXPECT_EQ(probing.next(), 3u);
 }
 
-TEST(Progress, ARefusalOfWhatWasAcknowledgedIsNotAnsweredWithTheSameAgain) {
+TEST(Progress, IgnoresRejectionOfAcknowledgedIndex) {
   Progress progress(5, 6, Inflights(4, 0), false);
   EXPECT_FALSE(progress.decrease(5, 2));
   EXPECT_EQ(progress.next(), 6u);
 }
 
-TEST(Progress, ASnapshotThatArrivedIsWhereProbingGoesOn) {
+TEST(Progress, ProbeResumesAfterSnapshotUnlessItFailed) {
   Progress progress = follower(0, 1);
   progress.become_snapshot(20);
   EXPECT_EQ(progress.to_string(), "StateSnapshot match=0 next=21 paused pendingSnap=20");
@@ -71,7 +71,7 @@ TEST(Progress, ASnapshotThatArrivedIsWhereProbingGoesOn) {
   EXPECT_EQ(failed.next(), 1u);
 }
 
-TEST(Progress, ACommitIndexIsWorthSendingOnce) {
+TEST(Progress, CanBumpCommitOnlyForEntriesAlreadySent) {
   Progress progress = follower(0, 1);
   progress.become_replicate();
   progress.sent_entries(5, 50);
@@ -81,7 +81,7 @@ TEST(Progress, ACommitIndexIsWorthSendingOnce) {
   EXPECT_FALSE(progress.can_bump_commit(9)) << "the follower has nothing beyond 5 to commit";
 }
 
-TEST(ProgressDeathTest, NothingIsSentIntoAFullWindow) {
+TEST(ProgressDeathTest, AbortsOnSendToFullWindow) {
   Progress progress = follower(0, 1, 1);
   progress.become_replicate();
   progress.sent_entries(1, 1);

@@ -26,12 +26,12 @@ const Progress* Tracker::find(NodeId id) const {
 void Tracker::install(Configuration config, ProgressMap progress) {
   config.check();
   for (const auto& [id, member] : progress) {
-    BOOKSTORE_CHECK(config.is_member(id), id, " is no member of ", config.to_string());
+    BOOKSTORE_CHECK(config.is_member(id), id, " is not a member of ", config.to_string());
     BOOKSTORE_CHECK(member.is_learner == config.learners.contains(id), id, ": ", member.to_string(),
                     " in ", config.to_string());
   }
   BOOKSTORE_CHECK(progress.size() == config.voters.all().size() + config.learners.size(),
-                  "a member without progress: ", config.to_string());
+                  "a member has no progress in ", config.to_string());
   config_ = std::move(config);
   progress_ = std::move(progress);
 }

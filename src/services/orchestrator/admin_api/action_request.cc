@@ -16,7 +16,7 @@ namespace {
 constexpr size_t kReasonMax = 500;
 constexpr size_t kNameMax = 100;
 
-// The revision that If-Match names; 0 when it names none that can be.
+// Returns the revision in an If-Match value. Returns 0, which matches no order, if it is malformed.
 int64_t named_revision(std::string_view if_match) {
   if (if_match.size() < 3 || if_match.front() != '"' || if_match.back() != '"') return 0;
   return parse_number(if_match.substr(1, if_match.size() - 2), 1, INT64_MAX).value_or(0);

@@ -8,14 +8,15 @@
 
 namespace bookstore::orchestrator {
 
-// What an operator says with an action.
+// Parameters of an operator action, such as approving an order or overriding a breaker.
 struct Said {
   std::string reason;
   std::string by = "operator";
-  std::optional<int64_t> revision;  // If-Match
+  std::optional<int64_t> revision;  // Expected order revision, from If-Match.
 };
 
-// From the body and If-Match. Empty: something is wrong and has been refused.
+// Parses the optional JSON body and the If-Match header. If the body is invalid, sends an error
+// response and returns nullopt.
 std::optional<Said> read_said(http::Exchange& exchange);
 
 }  // namespace bookstore::orchestrator

@@ -11,14 +11,14 @@ namespace bookstore::orchestrator {
 // Registers the routes under /admin/ on an http::Router, each behind operator authentication.
 //
 // A handler runs only for an authenticated request; other requests get 401 or 403 (see
-// authenticate_operator()). If the shop has no admin token, no route is registered. Handlers need
+// authenticate_operator()). If there is no admin token, no route is registered. Handlers need
 // not set `Cache-Control: no-store`: http::Server adds it to every response without that header.
 //
 // Not thread-safe; use it before the server starts. The registered routes do not refer to this
 // object, so it may be destroyed after registration.
 class AdminRouter {
  public:
-  // `router` must outlive this object, and `shop` must outlive the router's server.
+  // `router` must outlive this object, and `context` must outlive the router's server.
   AdminRouter(http::Router& router, const Shop& shop) : router_(router), shop_(shop) {}
 
   // Registers a handler that runs on the HTTP thread and must not block. The parameters are those

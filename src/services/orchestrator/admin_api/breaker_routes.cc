@@ -33,7 +33,7 @@ void show_policy(http::Exchange& exchange, int status, const PolicyInForce& poli
 std::optional<FailurePolicy::Target> target_of(const http::Request& request,
                                                const PolicyInForce& policies) {
   const std::string target = request.path_param("target");
-  const std::string work = request.path_param("work");
+  const std::string work = request.path_param("traffic_class");
   for (const auto policy = policies.now(); const auto& [known, call] : policy->calls) {
     if (known.first == target && resilience::to_text(known.second) == work) return known;
   }
@@ -41,24 +41,27 @@ std::optional<FailurePolicy::Target> target_of(const http::Request& request,
 }
 
 std::string breaker_choices(const PolicyInForce& policies) {
-  std::string text = "There are ";
+  std::string text = "Valid breakers: ";
   for (const auto policy = policies.now(); const auto& [target, call] : policy->calls)
     text += target.first + "/" + std::string(resilience::to_text(target.second)) + ", ";
-  return text + "each forced_open, observing or automatic.";
+  return text + "each with mode forced_open, observing or automatic.";
 }
 
+// Returns true if the executor leader's last status shows `mode` in effect for `target`.
 bool leader_follows(const Shop& shop, const FailurePolicy::Target& target, Mode mode) {
   return std::ranges::any_of(
       shop.executor.execution_breakers(), [&](const rpc::BreakerReport& one) {
         if (one.peer != target.first) return false;
         if (mode == Mode::kAutomatic) return !one.by_operator;
-        if (mode == Mode::kForcedOpen && one.under_way > 0) return false;  // it may yet charge
+        // A call in flight may still charge a card.
+        if (mode == Mode::kForcedOpen && one.under_way > 0) return false;
         return one.by_operator && resilience::to_text(one.now.state) == resilience::to_text(mode);
       });
 }
 
-// A call that has run out of time still lies in the socket of one that hangs, and is carried out
-// when that wakes. One that has died has forgotten it.
+// Returns true if a health check of any instance of `service` times out. A timed-out call stays in
+// the socket buffer of a hung process and runs when that process resumes. A crashed process has
+// lost the call, so it does not count.
 bool hangs(const Shop& shop, const std::string& service) {
   for (const rpc::Client* client : shop.services) {
     if (client->peer() != service) continue;
@@ -70,8 +73,12 @@ bool hangs(const Shop& shop, const std::string& service) {
   return false;
 }
 
-// Who holds payments back goes on to change the provider: he should not hear 200 before they stand.
-// False: they do not by the deadline; whoever leads next finds the word in the database.
+// Polls until the executor leader has applied the override. For forced_open, also requires that no
+// call is in flight and that the target is not hung: an operator who pauses payments may change the
+// provider next, so must not get 200 while a charge can still happen.
+//
+// Returns false if that is not confirmed by `deadline`. The override stays in the database, where
+// the next leader reads it.
 bool comes_into_force(const Shop& shop, const FailurePolicy::Target& target, Mode mode,
                       base::Deadline deadline) {
   for (; !deadline.passed(shop.clock); std::this_thread::sleep_for(kAskLeaderAgain)) {
@@ -89,7 +96,7 @@ void store_word(const Shop& shop, http::Exchange& exchange, const FailurePolicy:
   telemetry::log(telemetry::Level::kWarning, "operator_action",
                  {{"action", "breaker"},
                   {"peer", target.first},
-                  {"work", std::string(resilience::to_text(target.second))},
+                  {"traffic_class", std::string(resilience::to_text(target.second))},
                   {"mode", std::string(resilience::to_text(word.mode))},
                   {"by", word.by},
                   {"reason", word.reason},
@@ -97,7 +104,7 @@ void store_word(const Shop& shop, http::Exchange& exchange, const FailurePolicy:
   if (!stored.ok())
     return refuse(
         exchange, "database_unavailable",
-        "It may not have been stored: say it again. The failure policy's file needs no database.");
+        "The override may not have been stored. Retry, or edit the failure policy file instead.");
   const bool in_force = target.second != Work::kExecution ||
                         comes_into_force(shop, target, word.mode, shop.within(Shop::kOperatorMs));
   show_policy(exchange, in_force ? 200 : 202, *shop.policies);
@@ -120,19 +127,19 @@ json::Object policy_json(const PolicyInForce& policies) {
   json::Array forced;
   for (const auto& [target, mode] : policies.forced()) {
     forced.push_back({{"target", target.first},
-                      {"work", resilience::to_text(target.second)},
+                      {"traffic_class", resilience::to_text(target.second)},
                       {"mode", resilience::to_text(mode)}});
   }
   const std::string complaint = policies.complaint();
   return {{"policy", resilience::to_json(*policies.now())},
           {"forced", std::move(forced)},
-          {"refused_file", complaint.empty() ? json::Value(nullptr) : json::Value(complaint)}};
+          {"file_error", complaint.empty() ? json::Value(nullptr) : json::Value(complaint)}};
 }
 
 void add_policy_routes(AdminRouter& router, const Shop& shop) {
   router.add("GET", "/admin/v1/policy",
              [&shop](const ExchangePtr& exchange) { show_policy(*exchange, 200, *shop.policies); });
-  router.add_blocking("POST", "/admin/v1/breakers/{target}/{work}/{mode}",
+  router.add_blocking("POST", "/admin/v1/breakers/{target}/{traffic_class}/{mode}",
                       [&shop](const ExchangePtr& exchange) { set_breaker(shop, exchange); });
 }
 

@@ -6,11 +6,14 @@
 
 namespace bookstore::orchestrator {
 
-// GET /admin/v1/policy: what this process does about services that fail, as the file says it and as
-// operators have said over it. POST /admin/v1/breakers/{target}/{work}/{mode}: says so over it, for
-// the whole shop.
+// Registers the admin routes for the failure policy:
+// - GET /admin/v1/policy returns this process's active policy and the breaker overrides.
+// - POST /admin/v1/breakers/{target}/{traffic_class}/{mode} stores a breaker override for all
+//   processes. The status is 202 instead of 200 if an override of execution traffic is stored but
+//   not yet confirmed by the executor leader.
 void add_policy_routes(AdminRouter& router, const Shop& shop);
 
+// Returns the response body of both routes (schema ActivePolicy in openapi.json).
 json::Object policy_json(const resilience::PolicyInForce& policies);
 
 }  // namespace bookstore::orchestrator

@@ -13,10 +13,10 @@ namespace {
 using resilience::PolicyInForce;
 using resilience::Work;
 
-class PolicyRoutesTest : public ApiTest {
+class BreakerRoutesTest : public ApiTest {
  protected:
-  PolicyRoutesTest() { policies_.use(resilience::built_in_failure_policy()); }
-  ~PolicyRoutesTest() override {
+  BreakerRoutesTest() { policies_.use(resilience::built_in_failure_policy()); }
+  ~BreakerRoutesTest() override {
     policies_.release(fraud_);
     policies_.use(before_);
   }
@@ -36,19 +36,19 @@ class PolicyRoutesTest : public ApiTest {
   const resilience::FailurePolicy before_ = *policies_.now();
 };
 
-TEST_F(PolicyRoutesTest, WhatIsInForceIsShownAsDescribed) {
+TEST_F(BreakerRoutesTest, ActivePolicyMatchesSchema) {
   policies_.refuse("policy.json: /name: is missing");
   const auto answer = ask("GET", "policy");
   ASSERT_EQ(answer.status, 200);
   const json::Value shown = *json::parse(answer.body);
   for (const auto& field :
-       openapi().at_pointer("/components/schemas/PolicyInForce/properties").as_object())
+       openapi().at_pointer("/components/schemas/ActivePolicy/properties").as_object())
     EXPECT_TRUE(shown.as_object().contains(field.key())) << field.key();
   EXPECT_EQ(shown.at_pointer("/policy/calls/verification/checkout/without_it"), "refuse");
-  EXPECT_EQ(shown.at("refused_file"), "policy.json: /name: is missing");
+  EXPECT_EQ(shown.at("file_error"), "policy.json: /name: is missing");
 }
 
-TEST_F(PolicyRoutesTest, AnOperatorForcesABreakerForTheWholeShopAndReleasesIt) {
+TEST_F(BreakerRoutesTest, OverrideAppliesToAllProcessesUntilReleased) {
   const auto answer = ask("POST", "breakers/fraud/checkout/forced_open");
   ASSERT_EQ(answer.status, 200) << answer.body;
   EXPECT_EQ(json::parse(answer.body)->at_pointer("/forced/0/mode"), "forced_open");
@@ -59,22 +59,22 @@ TEST_F(PolicyRoutesTest, AnOperatorForcesABreakerForTheWholeShopAndReleasesIt) {
   EXPECT_EQ(mode_in_a_process_that_starts_now(), PolicyInForce::Mode::kAutomatic);
 }
 
-// The executor of these tests never reports a breaker, as a leader that has lost the database.
-TEST_F(PolicyRoutesTest, AHoldThatNoLeaderHasConfirmedIsStoredAndNotCalledDone) {
+// The fake executor never reports a breaker, like a leader that has lost its database connection.
+TEST_F(BreakerRoutesTest, OverrideUnconfirmedByLeaderReturns202) {
   EXPECT_EQ(ask("POST", "breakers/payment/execution/forced_open").status, 202);
   EXPECT_EQ(policies_.forced().size(), 1u);
   EXPECT_EQ(ask("POST", "breakers/payment/execution/automatic").status, 202);
   EXPECT_TRUE(policies_.forced().empty());
 }
 
-TEST_F(PolicyRoutesTest, WhatIsNoBreakerIsNotFound) {
+TEST_F(BreakerRoutesTest, UnknownBreakerOrModeReturns404) {
   for (const char* path : {"breakers/frod/checkout/forced_open", "breakers/fraud/browse/observing",
                            "breakers/fraud/checkout/ajar", "breakers/fraud/execution/observing"})
     EXPECT_EQ(ask("POST", path).status, 404) << path;
   EXPECT_TRUE(policies_.forced().empty());
 }
 
-TEST_F(PolicyRoutesTest, WithoutTheDatabaseNothingIsKnownAndNothingIsForced) {
+TEST_F(BreakerRoutesTest, OverrideFailsWithoutDatabase) {
   postgres::Pool nowhere({kNoDatabase, 1}, platform_->clock);
   orders::ForcedBreakers forced(nowhere, policies_);
   forced.follow();

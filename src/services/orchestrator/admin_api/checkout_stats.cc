@@ -6,7 +6,7 @@
 namespace bookstore::orchestrator {
 namespace {
 
-constexpr size_t kTimesMax = 10'000;  // beyond, more of them say no more
+constexpr size_t kTimesMax = 10'000;  // More samples would not improve the percentiles.
 
 std::optional<base::DurationMs> at_share(std::vector<base::DurationMs>& times_ms, size_t percent) {
   if (times_ms.empty()) return std::nullopt;

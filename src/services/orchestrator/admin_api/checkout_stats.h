@@ -10,29 +10,32 @@
 
 namespace bookstore::orchestrator {
 
-// How this process answers checkouts. Any thread.
+// Counts this process's checkout responses and measures their latency, for the console's status
+// stream. Thread-safe.
 class AnswerMeter {
  public:
   explicit AnswerMeter(const base::Clock& clock) : clock_(clock), since_ms_(clock.steady_ms()) {}
 
-  // For a checkout that begins now: `done` as before, and its answer counted.
+  // Completion callback of a checkout.
   using Done = std::function<void(checkout::Answer)>;
+  // Starts timing a checkout. Returns a callback that records the response and then calls `done`.
+  // The callback must not outlive this object.
   Done counted(Done done);
 
   struct Count {
-    base::DurationMs over_ms = 0;                       // so long it was counted
-    uint64_t accepted = 0;                              // 202
-    uint64_t refused = 0;                               // 429 and 503: turned away, uncharged
-    std::optional<base::DurationMs> median_ms, p99_ms;  // to a 202
+    base::DurationMs over_ms = 0;  // Length of the measured interval.
+    uint64_t accepted = 0;  // Responses with status 202.
+    uint64_t refused = 0;  // Status 429 or 503; nothing was charged.
+    std::optional<base::DurationMs> median_ms, p99_ms;  // Latency of the 202s; empty if none.
   };
-  // Since the beginning or the last take().
+  // Returns the statistics since construction or the previous call, and resets them.
   Count take();
 
  private:
   void count(int status, base::DurationMs ms);
 
   const base::Clock& clock_;
-  std::mutex mutex_;  // guards what follows
+  std::mutex mutex_;  // Guards the members below.
   base::SteadyMs since_ms_;
   uint64_t accepted_ = 0, refused_ = 0;
   std::vector<base::DurationMs> times_ms_;

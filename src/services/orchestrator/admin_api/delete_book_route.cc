@@ -8,7 +8,7 @@
 namespace bookstore::orchestrator {
 namespace {
 
-constexpr base::DurationMs kRemoveMs = 5'000;  // an import may be at work on the same rows
+constexpr base::DurationMs kRemoveMs = 5'000;  // An import may hold locks on the same rows.
 
 void take_off_sale(const Shop& shop, http::Exchange& exchange) {
   const std::string book_id = exchange.request().path_param("id");
@@ -16,7 +16,7 @@ void take_off_sale(const Shop& shop, http::Exchange& exchange) {
   if (!removed.ok()) return refuse_read(exchange, removed.status());
   if (!*removed) return refuse(exchange, "no_such_book");
   telemetry::log(telemetry::Level::kInfo, "operator_action",
-                 {{"action", "off_sale"}, {"book_id", book_id}});
+                 {{"action", "delete_book"}, {"book_id", book_id}});
   exchange.respond({.status = 204});
 }
 

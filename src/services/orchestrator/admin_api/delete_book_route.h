@@ -5,7 +5,7 @@
 
 namespace bookstore::orchestrator {
 
-// DELETE /admin/v1/books/{id}: the shop sells this book no longer.
+// Registers DELETE /admin/v1/books/{id}, which removes a book from the catalogue.
 void add_off_sale_route(AdminRouter& router, const Shop& shop);
 
 }  // namespace bookstore::orchestrator

@@ -16,7 +16,7 @@ using ExchangePtr = std::shared_ptr<http::Exchange>;
 using resilience::CircuitBreaker;
 
 constexpr base::DurationMs kHourMs = 3'600'000;
-// An order's last lines are written a moment after its row.
+// The last log lines of an order are written shortly after its final database update.
 constexpr base::DurationMs kAfterwardsMs = 2'000;
 
 template <class Items, class ToJson>
@@ -43,7 +43,8 @@ json::Value said_json(const orders::ForcedBreakers::Words& words,
   return json::Object{{"mode", resilience::to_text(mode)}, {"by", by}, {"reason", reason}};
 }
 
-// `answer` runs on a database thread, for an order that there is.
+// Registers GET /admin/v1/orders/{id}/`suffix`. `handler` runs on a database thread, and only if
+// the order exists.
 void of_order(AdminRouter& router, const Shop& shop, const std::string& what,
               std::function<void(const ExchangePtr&, const orders::Order&)> answer) {
   router.add_blocking(
@@ -68,20 +69,20 @@ json::Object breaker_json(const rpc::BreakerReport& breaker, base::WallMs since_
     if (change.at_ms >= since_ms) changes.push_back(change_json(change));
   }
   return {{"target", breaker.peer},
-          {"work", resilience::to_text(breaker.work)},
+          {"traffic_class", resilience::to_text(breaker.work)},
           {"name", breaker.name},
           {"address", breaker.address},
           {"state", resilience::to_text(now.state)},
           {"by_operator", breaker.by_operator},
-          {"said", said_json(words, {breaker.peer, breaker.work})},
+          {"override", said_json(words, {breaker.peer, breaker.work})},
           {"since", breaker.since_ms == 0 ? json::Value(nullptr)
                                           : json::Value(base::format_rfc3339(breaker.since_ms))},
           {"calls", now.calls},
           {"failures", now.failures},
           {"slow", now.slow},
-          {"refused", now.refused},
-          {"under_way", breaker.under_way},
-          {"trial_in_ms", now.state == CircuitBreaker::State::kOpen ? json::Value(now.trial_in_ms)
+          {"rejected", now.refused},
+          {"in_flight", breaker.under_way},
+          {"probe_in_ms", now.state == CircuitBreaker::State::kOpen ? json::Value(now.trial_in_ms)
                                                                     : json::Value(nullptr)},
           {"changes", std::move(changes)}};
 }
@@ -90,8 +91,8 @@ json::Object leader_json(const LeaderLog::Change& change) {
   return {{"at", base::format_rfc3339(change.at_ms)},
           {"leader", change.leader},
           {"term", change.term},
-          {"after", change.after == 0 ? json::Value(nullptr) : json::Value(change.after)},
-          {"vacant_ms", change.vacant_ms}};
+          {"previous_leader", change.after == 0 ? json::Value(nullptr) : json::Value(change.after)},
+          {"leaderless_ms", change.leaderless_ms}};
 }
 
 json::Object log_line_json(const LogLine& line) {

@@ -10,11 +10,12 @@
 
 namespace bookstore::orchestrator {
 
-// For the operators' console: GET /admin/v1/breakers, GET /admin/v1/leaders, and of an order
-// GET …/attempts and …/log.
+// Registers the diagnostic routes of the operator console: GET /admin/v1/breakers,
+// /admin/v1/leaders, /admin/v1/orders/{id}/attempts and /admin/v1/orders/{id}/log.
 void add_console_routes(AdminRouter& router, const Shop& shop);
 
-// With its changes since then.
+// Serialize the list items of those routes; exposed for tests. breaker_json() includes the state
+// changes at or after `since_ms`.
 json::Object breaker_json(const rpc::BreakerReport& breaker, base::WallMs since_ms,
                           const orders::ForcedBreakers::Words& words);
 json::Object leader_json(const LeaderLog::Change& change);

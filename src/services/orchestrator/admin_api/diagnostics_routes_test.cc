@@ -41,7 +41,7 @@ std::set<std::string> fields(const json::Object& object) {
   return names;
 }
 
-TEST(ConsoleRoutes, ABreakerSaysSinceWhenAndWhyNobodyIsAsked) {
+TEST(DiagnosticsRoutes, BreakerJsonIncludesStateAndRecentChanges) {
   constexpr base::WallMs kNow = 1'800'000'000'000;
   rpc::BreakerReport payment{
       .peer = "payment", .name = "payment-2", .address = "127.0.0.1:7105", .changes = {}};
@@ -56,11 +56,11 @@ TEST(ConsoleRoutes, ABreakerSaysSinceWhenAndWhyNobodyIsAsked) {
   EXPECT_EQ(shown.at("name"), "payment-2");
   EXPECT_EQ(shown.at("state"), "open");
   EXPECT_EQ(shown.at("since").as_string(), base::format_rfc3339(payment.since_ms));
-  ASSERT_EQ(shown.at("changes").as_array().size(), 1u) << "the hour is over";
+  ASSERT_EQ(shown.at("changes").as_array().size(), 1u) << "changes older than one hour are omitted";
   EXPECT_EQ(shown.at("changes").at(0).at("last_error"), "UNAVAILABLE");
 }
 
-TEST(ConsoleRoutes, AChangeOfLeaderIsKeptForAnHourWithTheTimeThatNobodyLed) {
+TEST(DiagnosticsRoutes, LeaderHistoryKeepsChangesForOneHour) {
   base::FakeClock clock;
   LeaderLog leaders(clock);
   leaders.note({member(1, 4, true), member(2, 4, false)});
@@ -69,19 +69,19 @@ TEST(ConsoleRoutes, AChangeOfLeaderIsKeptForAnHourWithTheTimeThatNobodyLed) {
   clock.advance(700);
   leaders.note({member(2, 4, false)});
   clock.advance(300);
-  leaders.note({member(1, 4, true), member(2, 5, true)});  // the first was cut off
+  leaders.note({member(1, 4, true), member(2, 5, true)});  // Member 1 is a stale leader.
   const auto changes = leaders.last_hour();
   ASSERT_EQ(changes.size(), 2u);
   EXPECT_EQ(fields(leader_json(changes[0])), described("LeaderChange"));
-  EXPECT_TRUE(leader_json(changes[0]).at("after").is_null());
+  EXPECT_TRUE(leader_json(changes[0]).at("previous_leader").is_null());
   EXPECT_EQ(changes[1].leader, 2u);
   EXPECT_EQ(changes[1].after, 1u);
-  EXPECT_EQ(changes[1].vacant_ms, 1'000);
+  EXPECT_EQ(changes[1].leaderless_ms, 1'000);
   clock.advance(LeaderLog::kKeptMs);
   EXPECT_TRUE(leaders.last_hour().empty());
 }
 
-TEST(ConsoleRoutes, AnOrdersLogHasItsLinesAndTheWarningsOfItsTime) {
+TEST(DiagnosticsRoutes, OrderLogIncludesOwnLinesAndConcurrentWarnings) {
   const base::SystemClock clock;
   const base::WallMs now_ms = clock.wall_ms();
   const auto folder =
@@ -111,7 +111,7 @@ TEST(ConsoleRoutes, AnOrdersLogHasItsLinesAndTheWarningsOfItsTime) {
   EXPECT_THAT(told, ElementsAre("payment database_lost", "executor parked", "payment supervisor"));
 }
 
-TEST(ConsoleRoutes, AttemptsThatCameToNothingHaveTheirOwnEvents) {
+TEST(DiagnosticsRoutes, AttemptJsonIncludesEvents) {
   causality::History door("orchestrator-1");
   door.local("received");
   auto events = causality::decode_bundles(causality::bundle(door.host(), door.take()));

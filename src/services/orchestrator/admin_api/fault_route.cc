@@ -18,12 +18,12 @@ using ExchangePtr = std::shared_ptr<http::Exchange>;
 
 constexpr char kPlayPath[] = "/admin/v1/play";
 constexpr char kNotForBreaking[] =
-    "People may buy here. Start a platform beside it that may be broken: ./bookstore up --play "
-    "--state play --http 8090";
+    "Fault injection is disabled on this platform. Start a separate one that has it enabled: "
+    "./bookstore up --play --state play --http 8090";
 constexpr base::DurationMs kAnswerMs = 3'000;
 
-// The supervisor's door. Its callers have threads of their own: those of the database may all wait
-// for a database that somebody has frozen here.
+// Forwards requests to the supervisor's fault injection server. It has its own threads, because an
+// injected fault that freezes the database can block all database threads.
 class Supervisor {
  public:
   Supervisor(const std::string& door, const base::Clock& clock)
@@ -40,7 +40,7 @@ class Supervisor {
           {{"Authorization", "Bearer " + secret_}, {"Content-Type", "application/json"}}, body,
           base::Deadline::after(clock_, kAnswerMs));
       if (!answer.ok()) {
-        return refuse(*exchange, "outcome_unknown", "The supervisor does not answer. Look again.");
+        return refuse(*exchange, "outcome_unknown", "The supervisor did not respond. Check the current state before retrying.");
       }
       pass_on(*exchange, *answer);
     });
@@ -64,7 +64,7 @@ class Supervisor {
   const std::string secret_;
   int port_ = 0;
   const base::Clock& clock_;
-  base::WorkerPool threads_{"play", 2, 16};
+  base::WorkerPool threads_{"fault-inject", 2, 16};
 };
 
 }  // namespace
@@ -85,7 +85,7 @@ void add_play_route(AdminRouter& router, const Shop& shop) {
     const auto parsed = json::parse(body);
     if (!parsed.ok()) return refuse(*exchange, "malformed_json");
     telemetry::log(telemetry::Level::kInfo, "operator_action",
-                   {{"action", "play"}, {"asked", json::write(*parsed)}});
+                   {{"action", "inject_fault"}, {"request", json::write(*parsed)}});
     supervisor->ask(exchange, body);
   });
 }

@@ -5,9 +5,10 @@
 
 namespace bookstore::orchestrator {
 
-// /admin/v1/play: who keeps a platform that was started for it (`up --play`) may break its
-// processes. The supervisor owns them, so it is asked at `shop.play` ("SECRET@127.0.0.1:PORT");
-// without one every operator is refused, with the reason.
+// Registers GET and POST /admin/v1/play, the fault injection API of a platform started with `up
+// --play`. The supervisor owns the processes, so requests are forwarded to it at
+// `context.fault_server` ("SECRET@127.0.0.1:PORT"). If that is empty, both routes return 403
+// `not_for_breaking`.
 void add_play_route(AdminRouter& router, const Shop& shop);
 
 }  // namespace bookstore::orchestrator

@@ -12,10 +12,10 @@ namespace {
 
 using ::testing::HasSubstr;
 
-// A supervisor that notes what it is asked, and answers as it is told.
-class PlayRouteTest : public ::testing::Test {
+// Runs a fake supervisor that records the last request and returns `response_`.
+class FaultRouteTest : public ::testing::Test {
  protected:
-  PlayRouteTest() {
+  FaultRouteTest() {
     for (const char* method : {"GET", "POST"}) {
       supervisor_.add(method, "/play", [this](const std::shared_ptr<http::Exchange>& exchange) {
         asked_ = exchange->request().method + " " + exchange->request().body;
@@ -49,9 +49,9 @@ class PlayRouteTest : public ::testing::Test {
   http::Server server_{{.listen = "127.0.0.1:0"}, supervisor_, clock_, random_};
 };
 
-constexpr char kKill[] = R"({"does":"kill","process":"payment"})";
+constexpr char kKill[] = R"({"action":"kill","process":"payment"})";
 
-TEST_F(PlayRouteTest, APlatformWherePeopleBuyIsNotForBreaking) {
+TEST_F(FaultRouteTest, Returns403WhenFaultInjectionIsDisabled) {
   for (const char* method : {"GET", "POST"}) {
     const auto refused = send(method, "", kKill);
     EXPECT_EQ(refused.status, 403);
@@ -60,25 +60,25 @@ TEST_F(PlayRouteTest, APlatformWherePeopleBuyIsNotForBreaking) {
   }
 }
 
-TEST_F(PlayRouteTest, TheSupervisorIsAskedAndItsAnswerPassedOn) {
+TEST_F(FaultRouteTest, ForwardsRequestAndSupervisorResponse) {
   EXPECT_EQ(send("POST", door_, kKill).status, 200);
   EXPECT_EQ(asked_, std::string("POST ") + kKill);
   EXPECT_EQ(secret_, "Bearer s3cret");
   EXPECT_EQ(send("GET", door_).body, answer_.body);
-  answer_ = http::json_response(409, json::Object{{"detail", "payment does not run now."}});
+  answer_ = http::json_response(409, json::Object{{"detail", "payment is not running."}});
   const auto refused = send("POST", door_, kKill);
   EXPECT_EQ(refused.status, 409);
-  EXPECT_THAT(refused.body, HasSubstr("payment does not run now."));
+  EXPECT_THAT(refused.body, HasSubstr("payment is not running."));
 }
 
-TEST_F(PlayRouteTest, APageThatOnlyRidesOnTheCookieBreaksNothing) {
+TEST_F(FaultRouteTest, RejectsCookieWithoutConsoleHeader) {
   const auto refused = send("POST", door_, kKill, true);
   EXPECT_EQ(refused.status, 403);
   EXPECT_THAT(refused.body, HasSubstr("console_header_missing"));
   EXPECT_EQ(asked_, "");
 }
 
-TEST_F(PlayRouteTest, ASupervisorThatIsAwayIsNoAnswer) {
+TEST_F(FaultRouteTest, UnreachableSupervisorReturns503) {
   server_.shutdown(base::Deadline::after(clock_, 0));
   EXPECT_EQ(send("GET", door_).status, 503);
 }

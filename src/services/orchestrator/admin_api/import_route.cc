@@ -21,9 +21,10 @@ namespace {
 using ExchangePtr = std::shared_ptr<http::Exchange>;
 
 constexpr char kPath[] = "/admin/v1/catalogue/import";
-constexpr size_t kListedMax = 200;  // of each list; the numbers are of all
+constexpr size_t kListedMax = 200;  // Maximum entries per list. The counts are not capped.
 
-// One at a time: two would wait for each other's rows, and take the threads that shoppers need.
+// Allows one import at a time. Concurrent imports would block on each other's rows and occupy the
+// database threads that shoppers need.
 class Turn {
  public:
   static std::shared_ptr<Turn> take(const std::shared_ptr<std::atomic<bool>>& taken) {
@@ -62,7 +63,7 @@ json::Object report_json(const catalogue::ImportReport& report, bool dry_run,
       {"refused", report.bad.size()},
       {"recounted", report.recounts.size()},
       {"counted_since", report.counted_since},
-      {"as_before", report.as_before},
+      {"count_unchanged", report.as_before},
       {"covers", report.covers},
       {"problems",
        first_of(
@@ -78,10 +79,10 @@ json::Object report_json(const catalogue::ImportReport& report, bool dry_run,
                                                   {"free_after", book.free_after}};
                             })},
       {"ignored_columns", first_of(report.ignored, text)},
-      {"remark", remark}};
+      {"warning", remark}};
 }
 
-// Empty: the query is wrong and has been refused.
+// Parses the query parameters. If one is invalid, responds with 400 and returns nullopt.
 std::optional<catalogue::ImportRule> read_rule(const Shop& shop, http::Exchange& exchange) {
   catalogue::ImportRule rule;
   std::vector<http::ProblemError> errors;
@@ -93,14 +94,14 @@ std::optional<catalogue::ImportRule> read_rule(const Shop& shop, http::Exchange&
     } else if (name == "counted_at_ms") {
       rule.counted_at_ms = parse_number(value, 1, shop.clock.wall_ms());
       if (!rule.counted_at_ms)
-        errors.push_back({"query:" + name, "invalid", "A time in the past."});
+        errors.push_back({"query:" + name, "invalid", "Must be a past time in Unix milliseconds."});
     } else if (name == "currency") {
       const auto currency = catalogue::read_currency(value);
-      if (!currency) errors.push_back({"query:" + name, "invalid", "A code such as EUR."});
+      if (!currency) errors.push_back({"query:" + name, "invalid", "Must be a currency code such as EUR."});
       rule.currency = currency.value_or("");
     } else {
       errors.push_back(
-          {"query", "unknown", "There are dry_run, recount, counted_at_ms and currency."});
+          {"query", "unknown", "Valid parameters are dry_run, recount, counted_at_ms and currency."});
     }
   }
   if (errors.empty()) return rule;
@@ -116,7 +117,8 @@ void import(const Shop& shop, const ExchangePtr& exchange, const catalogue::Impo
           ? catalogue::import_csv(
                 decoded.text, shop.pool, shop.clock, [](const base::Progress&) {}, rule)
           : absl::StatusOr<catalogue::ImportReport>(absl::InvalidArgumentError(decoded.error));
-  turn.end();  // before the answer: whoever has it may send the next one
+  // Release first: the client may start the next import as soon as it has the response.
+  turn.end();
   if (absl::IsInvalidArgument(report.status())) {
     return refuse(*exchange, "validation_failed", base::str(report.status().message()));
   }
@@ -127,7 +129,7 @@ void import(const Shop& shop, const ExchangePtr& exchange, const catalogue::Impo
                     {"inserted", std::to_string(report->inserted)},
                     {"changed", std::to_string(report->changed)},
                     {"recounted", std::to_string(report->recounts.size())},
-                    {"refused", std::to_string(report->bad.size())}});
+                    {"rejected", std::to_string(report->bad.size())}});
   }
   exchange->respond(http::json_response(200, report_json(*report, rule.check, decoded.remark)));
 }
@@ -142,7 +144,7 @@ void add_import_route(AdminRouter& router, const Shop& shop) {
         if (!rule) return;
         auto turn = Turn::take(taken);
         if (turn == nullptr) {
-          return refuse(*exchange, "overloaded", "Another table is being imported.");
+          return refuse(*exchange, "overloaded", "Another import is in progress. Retry later.");
         }
         on_database(shop, exchange, [&shop, exchange, rule = *rule, turn = std::move(turn)] {
           import(shop, exchange, rule, *turn);

@@ -6,12 +6,14 @@
 
 namespace bookstore::orchestrator {
 
-// POST /admin/v1/catalogue/import: a bookseller's table, as `./bookstore import` takes it. With
-// dry_run=true all is told and nothing changed.
+// Registers POST /admin/v1/catalogue/import, which imports a CSV file like `./bookstore import`.
+// With dry_run=true it returns the report without changing the catalogue.
 void add_import_route(AdminRouter& router, const Shop& shop);
 
-// Such a table may be larger than any other body, if an operator sends it.
+// Maximum size of an imported file, in bytes.
 inline constexpr size_t kImportBytesMax = 4 << 20;
+// Returns a rule for the HTTP server that raises the body limit to kImportBytesMax for imports by
+// an authenticated operator. The rule refers to `context`.
 http::BodyRule import_body_rule(const Shop& shop);
 
 }  // namespace bookstore::orchestrator

@@ -11,7 +11,7 @@ namespace {
 using ::testing::HasSubstr;
 
 constexpr char kPath[] = "/admin/v1/catalogue/import";
-// With the mark that spreadsheets put in front; the last line has no price.
+// Starts with a byte order mark, as spreadsheet exports do. The last line has an invalid price.
 constexpr char kTable[] =
     "\xef\xbb\xbfid,title,price,stock\ndune,Dune,15.99,12\nemma,Emma,8.50,3\nnot,Priced,x,1\n";
 
@@ -27,7 +27,7 @@ class ImportRoute : public ApiTest {
   }
 };
 
-TEST_F(ImportRoute, ACheckTellsAllAndSaysThatItIsOne) {
+TEST_F(ImportRoute, DryRunReportsChangesWithoutApplyingThem) {
   const std::string query = "?counted_at_ms=" + std::to_string(clock_.wall_ms()) + "&currency=eur";
   const auto checked = import(kTable, query + "&dry_run=true");
   ASSERT_EQ(checked.status, 200) << checked.body;
@@ -44,7 +44,7 @@ TEST_F(ImportRoute, ACheckTellsAllAndSaysThatItIsOne) {
   EXPECT_EQ(price_of_dune(), 1'599);
 }
 
-TEST_F(ImportRoute, WhatIsNoTableIsRefusedWithItsReason) {
+TEST_F(ImportRoute, RejectsInvalidFileOrParametersAndReportsDatabaseFailure) {
   EXPECT_EQ(import(std::string("PK\x03\x04", 4) + std::string(50, '\0')).status, 422);
   const auto answer = import("a,b\n1,2\n");
   EXPECT_EQ(answer.status, 422);
@@ -58,7 +58,7 @@ TEST_F(ImportRoute, WhatIsNoTableIsRefusedWithItsReason) {
   EXPECT_EQ(away, 503);
 }
 
-TEST_F(ImportRoute, OnlyAnOperatorMaySendMuch) {
+TEST_F(ImportRoute, LargeBodyLimitAppliesOnlyToOperatorImports) {
   const http::BodyRule rule = import_body_rule(platform_->backends.shop);
   http::Request head{
       .method = "POST", .path = kPath, .headers = {{"Authorization", operator_bearer()}}};

@@ -6,7 +6,7 @@ void LeaderLog::note(const std::vector<executor_client::MemberStatus>& members) 
   const base::WallMs now_ms = clock_.wall_ms();
   uint64_t leader = 0, term = 0;
   for (const auto& member : members) {
-    // One that was cut off may still believe in its own, older term.
+    // A partitioned member may still report itself as leader of an older term.
     if (!member.status.ok() || !member.status->leader() || member.status->term() <= term) continue;
     leader = member.status->member();
     term = member.status->term();
@@ -18,7 +18,7 @@ void LeaderLog::note(const std::vector<executor_client::MemberStatus>& members) 
                         .leader = leader,
                         .term = term,
                         .after = leader_,
-                        .vacant_ms = leader_ == 0 ? 0 : now_ms - seen_ms_});
+                        .leaderless_ms = leader_ == 0 ? 0 : now_ms - seen_ms_});
     if (changes_.size() > kChangesMax) changes_.pop_front();
   }
   leader_ = leader;

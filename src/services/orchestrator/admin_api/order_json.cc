@@ -70,11 +70,11 @@ std::string_view text_of(executor::OrderDecision decision) {
   }
 }
 
-std::string_view text_of(executor::OrderPark park) {
+std::string_view text_of(executor::AttentionReason park) {
   switch (park) {
-    case executor::ORDER_PARK_CONTRADICTION:
-      return "contradiction";
-    case executor::ORDER_PARK_CAPTURE_REFUSED:
+    case executor::ATTENTION_REASON_PROTOCOL_VIOLATION:
+      return "protocol_violation";
+    case executor::ATTENTION_REASON_CAPTURE_DECLINED:
       return "capture_refused";
     default:
       return "none";
@@ -92,18 +92,18 @@ json::Value executor_json(const Described& described) {
   object["retired"] = described->retired();
   if (described->retired()) return object;
   object["decision"] = text_of(described->decision());
-  object["parked_for"] = text_of(described->park());
+  object["attention_reason"] = text_of(described->park());
   object["since"] = base::format_rfc3339(described->since_ms());
   object["queue_place"] = described->queue_place();
   object["queue_length"] = described->queue_length();
   object["waits_for"] = text_or_null(described->waits_for());
-  object["asked"] = described->asked();
+  object["in_flight"] = described->asked();
   object["tries"] = described->tries();
   object["next_try_in_ms"] = described->next_try_in_ms();
   object["inventory_paused"] = described->inventory_paused();
   object["payment_paused"] = described->payment_paused();
-  object["retry_refusal"] = text_or_null(described->retry_refusal());
-  object["abort_refusal"] = text_or_null(described->abort_refusal());
+  object["retry_rejection"] = text_or_null(described->retry_refusal());
+  object["abort_rejection"] = text_or_null(described->abort_refusal());
   return object;
 }
 
@@ -126,7 +126,7 @@ json::Array actions(const orders::OperatorView& view, const Described& described
 json::Object operator_json(const orders::OperatorView& view, const Described& described) {
   const std::string shown = checkout::order_body(view.order);
   auto body = json::parse(shown, {.bytes_max = shown.size()});
-  BOOKSTORE_CHECK(body.ok() && body->is_object(), "our own order is no JSON object");
+  BOOKSTORE_CHECK(body.ok() && body->is_object(), "order_body() did not return a JSON object");
   json::Object& object = body->get_object();
   object["operator"] =
       json::Object{{"customer", {{"name", view.customer.name}, {"email", view.customer.email}}},
@@ -140,8 +140,8 @@ json::Object operator_json(const orders::OperatorView& view, const Described& de
                    {"policy_reason", text_or_null(view.policy_reason)},
                    {"review", review(view)},
                    {"accept_before", time_or_null(view.accept_before_ms)},
-                   {"answer_status", number_or_null(view.answer_status)},
-                   {"key_refusals", number_or_null(view.key_refusals)},
+                   {"response_status", number_or_null(view.answer_status)},
+                   {"key_rejections", number_or_null(view.key_refusals)},
                    {"executor_index", view.executor_index},
                    {"executor", executor_json(described)},
                    {"actions", actions(view, described)}};

@@ -6,14 +6,14 @@
 
 namespace bookstore::orchestrator {
 
-// What the executor says of an order, if it could be asked.
+// The executor's description of an order, or the error of the DescribeOrder call.
 using Described = absl::StatusOr<contracts::executor::DescribeOrderReply>;
 
-// The order as a shopper sees it, and under "operator" everything else; "actions" names what an
-// operator may do with it now.
+// Returns the admin API's representation of an order: the shopper's view plus an "operator" object
+// with the internal details. Its "actions" field lists the operator actions currently allowed.
 json::Object operator_json(const orders::OperatorView& view, const Described& described);
 
-// One row of a list.
+// Returns one item of GET /admin/v1/orders.
 json::Object listed_json(const orders::ListedOrder& order);
 
 }  // namespace bookstore::orchestrator

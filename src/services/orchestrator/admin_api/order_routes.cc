@@ -28,7 +28,7 @@ base::Deadline soon(const Shop& shop) {
   return shop.within(Shop::kOperatorMs);
 }
 
-// --- Reading -------------------------------------------------------------------------------------
+// --- Queries ---
 
 void answer_order(const ExchangePtr& exchange, const orders::OperatorView& view,
                   const Described& described) {
@@ -47,7 +47,7 @@ void show_admin_order(const Shop& shop, const ExchangePtr& exchange,
                shop.executor.describe_order(order_id.value, {.deadline = soon(shop)}));
 }
 
-// Empty: the query is wrong and has been refused.
+// Parses the query parameters. If one is invalid, responds with 400 and returns nullopt.
 std::optional<orders::ListQuery> read_query(http::Exchange& exchange) {
   const http::Request& request = exchange.request();
   orders::ListQuery query;
@@ -57,12 +57,12 @@ std::optional<orders::ListQuery> read_query(http::Exchange& exchange) {
     if (!query.state)
       errors.push_back(
           {"query:state", "unknown",
-           "A state such as in_review, needs_attention, accepted, completed or failed."});
+           "Must be a state such as in_review, needs_attention, accepted, completed or failed."});
   }
   if (const auto about = request.query_value("q")) {
     query.about = base::clean_text(*about);
     if (query.about.size() < kAboutMin || query.about.size() > kAboutMax) {
-      errors.push_back({"query:q", "out_of_range", "From 2 to 200 bytes."});
+      errors.push_back({"query:q", "out_of_range", "Must be 2 to 200 bytes long."});
     }
   }
   read_place(request, query.after, query.limit, errors);
@@ -80,14 +80,14 @@ void show_order_list(const Shop& shop, const ExchangePtr& exchange) {
   exchange->respond(http::json_response(200, order_page(*std::move(orders), page, listed_json)));
 }
 
-// Every member is asked, so that one that is silent does not hide what the others know.
+// Queries every member, so that an unresponsive one does not hide the status of the others.
 void show_cluster(const Shop& shop, const ExchangePtr& exchange) {
   const auto members = shop.executor.status({.deadline = soon(shop)});
   exchange->respond(
       http::json_response(200, executor_client::to_json(executor_client::report_group(members))));
 }
 
-// --- Acting --------------------------------------------------------------------------------------
+// --- Actions ---
 
 void log_action(std::string_view action, const base::OrderId& order_id, const Said& said,
                 std::string_view outcome) {
@@ -102,7 +102,7 @@ void log_action(std::string_view action, const base::OrderId& order_id, const Sa
 void answer_review(const Shop& shop, const ExchangePtr& exchange, const base::OrderId& order_id,
                    const absl::StatusOr<ReviewVerdict>& verdict) {
   if (absl::IsResourceExhausted(verdict.status())) return refuse(*exchange, "overloaded");
-  if (!verdict.ok()) return refuse(*exchange, "outcome_unknown", "Look at the order again.");
+  if (!verdict.ok()) return refuse(*exchange, "outcome_unknown", "Check the order's state before retrying.");
   switch (*verdict) {
     case ReviewVerdict::kDecided:
       on_database(shop, exchange,
@@ -137,8 +137,8 @@ void answer_executor(const Shop& shop, const ExchangePtr& exchange, const base::
                      const absl::StatusOr<AdminResult>& result) {
   if (absl::IsUnavailable(result.status()))
     return refuse(*exchange, "no_leader",
-                  "Nor can they be changed: no executor leads. Say it again when one does.");
-  if (!result.ok()) return refuse(*exchange, "outcome_unknown", "Look at the order again.");
+                  "The executor cluster has no leader. Retry after one is elected.");
+  if (!result.ok()) return refuse(*exchange, "outcome_unknown", "Check the order's state before retrying.");
   switch (result->kind) {
     case AdminResult::Kind::kDone:
       return show_admin_order(shop, exchange, order_id);
@@ -147,13 +147,14 @@ void answer_executor(const Shop& shop, const ExchangePtr& exchange, const base::
                     {{"", result->code, result->sentence}});
     case AdminResult::Kind::kUnknownOrder:
       return refuse(*exchange, "action_refused", "The executor does not have this order.",
-                    {{"", "unknown_order", "An order in review is approved or declined."}});
+                    {{"", "unknown_order", "Use approve or decline for an order in review."}});
   }
 }
 
 using ExecutorCommand = decltype(&executor_client::Client::retry_order);
 
-// What the executor does with an order; 404 before it is asked about one that is none.
+// Sends a retry or abort command to the executor. Responds with 404 without calling the executor if
+// the order does not exist. Blocks.
 void command(const Shop& shop, const ExchangePtr& exchange, const base::OrderId& order_id,
              const Said& said, std::string_view action, ExecutorCommand ask) {
   const auto order = shop.orders.read(order_id, soon(shop));
@@ -166,7 +167,7 @@ void command(const Shop& shop, const ExchangePtr& exchange, const base::OrderId&
   answer_executor(shop, exchange, order_id, result);
 }
 
-// --- Routes --------------------------------------------------------------------------------------
+// --- Routes ---
 
 using OrderHandler = std::function<void(const ExchangePtr&, const base::OrderId&)>;
 
@@ -202,7 +203,7 @@ void abort_order(const Shop& shop, const ExchangePtr& exchange, const base::Orde
                  const Said& said) {
   if (said.reason.empty()) {
     return refuse(*exchange, "validation_failed", "",
-                  {{"/reason", "required", "Why the order is given up."}});
+                  {{"/reason", "required", "A reason is required to abort an order."}});
   }
   command(shop, exchange, order_id, said, "abort", &executor_client::Client::abort_order);
 }

@@ -12,8 +12,8 @@ using contracts::executor::AdminReply;
 using orders::State;
 using ::testing::HasSubstr;
 
-// One order in review, and an operator who has the token.
-class AdminRoutesTest : public ApiTest {
+// Creates one order in review and sends requests with the admin token.
+class AdminOrderRoutesTest : public ApiTest {
  protected:
   void SetUp() override {
     ApiTest::SetUp();
@@ -31,7 +31,7 @@ class AdminRoutesTest : public ApiTest {
   }
   json::Value shown() { return *json::parse(ask("GET", "orders/" + order_id_).body); }
   json::Value actions() { return shown().at("operator").at("actions"); }
-  // The order is the executor's now, which needs somebody to look at it.
+  // Replaces order_id_ with a new order in state needs_attention.
   void park() {
     order_id_ = id_of(checkout(cart(/*quantity=*/1)));
     project(order_id_, State::kExecuting);
@@ -55,7 +55,7 @@ class AdminRoutesTest : public ApiTest {
   std::atomic<int> asked_ = 0;
 };
 
-TEST_F(AdminRoutesTest, WithoutTheTokenNothingIsShownAndNothingIsDone) {
+TEST_F(AdminOrderRoutesTest, AllRoutesRejectMissingOrWrongToken) {
   size_t tried = 0;
   for (const http::Route& route : platform_->router.routes()) {
     if (!route.pattern.starts_with("/admin/v1/")) continue;
@@ -76,7 +76,7 @@ TEST_F(AdminRoutesTest, WithoutTheTokenNothingIsShownAndNothingIsDone) {
   EXPECT_EQ(shown().at("status"), "in_review");
 }
 
-TEST_F(AdminRoutesTest, AnOrderIsShownWithWhatMayBeDoneWithIt) {
+TEST_F(AdminOrderRoutesTest, OrderListsAllowedActions) {
   const auto response = ask("GET", "orders/" + order_id_);
   EXPECT_EQ(response.status, 200) << response.body;
   EXPECT_EQ(response.headers.get("ETag"), "\"2\"");
@@ -94,14 +94,14 @@ TEST_F(AdminRoutesTest, AnOrderIsShownWithWhatMayBeDoneWithIt) {
   parked.set_abort_refusal("it is decided");
   describe(parked);
   EXPECT_EQ(actions(), json::Value({"retry"}));
-  describe(absl::UnavailableError("away"));
+  describe(absl::UnavailableError("unavailable"));
   EXPECT_EQ(actions(), json::Value(json::Array()));
   EXPECT_THAT(ask("GET", "orders/" + order_id_).body, HasSubstr("\"error\":\"UNAVAILABLE"));
   EXPECT_EQ(ask("GET", std::string("orders/") + kNoOrder).status, 404);
   EXPECT_EQ(ask("GET", "orders/nonsense").status, 404);
 }
 
-TEST_F(AdminRoutesTest, AListHasPagesAndItsParametersAreJudged) {
+TEST_F(AdminOrderRoutesTest, ListPaginatesAndValidatesParameters) {
   order_in_review();
   order_in_review();
   const json::Value first = *json::parse(ask("GET", "orders?state=in_review&limit=2").body);
@@ -119,7 +119,7 @@ TEST_F(AdminRoutesTest, AListHasPagesAndItsParametersAreJudged) {
   }
 }
 
-TEST_F(AdminRoutesTest, ADecisionNamesWhatWasLookedAtWhoDecidedAndWhy) {
+TEST_F(AdminOrderRoutesTest, ReviewChecksRevisionAndStoresOperatorAndReason) {
   EXPECT_EQ(code(act("approve", {{"If-Match", "\"9\""}})), "revision_mismatch");
   EXPECT_EQ(code(act("approve", {{"If-Match", "yes"}})), "revision_mismatch");
   const auto declined =
@@ -133,24 +133,24 @@ TEST_F(AdminRoutesTest, ADecisionNamesWhatWasLookedAtWhoDecidedAndWhy) {
   EXPECT_EQ(code(ask("POST", std::string("orders/") + kNoOrder + "/approve")), "no_such_order");
 }
 
-TEST_F(AdminRoutesTest, AnApprovedOrderGoesToTheExecutor) {
+TEST_F(AdminOrderRoutesTest, ApprovedOrderIsSubmittedToExecutor) {
   EXPECT_EQ(act("approve").status, 200);
   EXPECT_TRUE(platform_->services.submitted().contains(order_id_));
 }
 
-TEST_F(AdminRoutesTest, RetryAndAbortAreTheExecutorsToGrant) {
+TEST_F(AdminOrderRoutesTest, RetryAndAbortReturnExecutorResult) {
   park();
   answer_retry([] { return reply(contracts::executor::ADMIN_OUTCOME_DONE); });
   EXPECT_EQ(act("retry").status, 200);
   EXPECT_EQ(asked_, 1);
-  EXPECT_EQ(code(act("abort")), "validation_failed") << "why?";
+  EXPECT_EQ(code(act("abort")), "validation_failed") << "abort requires a reason";
   EXPECT_EQ(asked_, 1);
   EXPECT_EQ(act("abort", {}, R"({"reason":"the customer asked"})").status, 200);
   EXPECT_EQ(ask("POST", std::string("orders/") + kNoOrder + "/retry").status, 404);
-  EXPECT_EQ(asked_, 2) << "the executor is not asked about what is no order";
+  EXPECT_EQ(asked_, 2) << "the executor must not be called for an unknown order";
 
   answer_retry([] {
-    AdminReply refused = reply(contracts::executor::ADMIN_OUTCOME_REFUSED);
+    AdminReply refused = reply(contracts::executor::ADMIN_OUTCOME_REJECTED);
     refused.set_refusal_code("decided_commit");
     refused.set_refusal("It is paid.");
     return refused;
@@ -165,7 +165,7 @@ TEST_F(AdminRoutesTest, RetryAndAbortAreTheExecutorsToGrant) {
   EXPECT_EQ(code(act("retry")), "outcome_unknown");
 }
 
-TEST_F(AdminRoutesTest, AWrongBodyIsRefusedBeforeAnythingIsDone) {
+TEST_F(AdminOrderRoutesTest, InvalidBodyIsRejectedWithoutSideEffects) {
   EXPECT_EQ(code(act("approve", {}, "{")), "malformed_json");
   EXPECT_EQ(code(act("approve", {}, "[]")), "validation_failed");
   EXPECT_EQ(code(act("approve", {}, R"({"by":{}})")), "validation_failed");
@@ -174,7 +174,7 @@ TEST_F(AdminRoutesTest, AWrongBodyIsRefusedBeforeAnythingIsDone) {
   EXPECT_EQ(shown().at("status"), "in_review");
 }
 
-TEST_F(AdminRoutesTest, TheClusterIsShownWithTheMemberThatIsSilent) {
+TEST_F(AdminOrderRoutesTest, ClusterStatusIncludesUnresponsiveMember) {
   platform_->services.set([](checkout::FakeServices::Answers& answers) {
     answers.status = []() -> absl::StatusOr<contracts::executor::StatusReply> {
       return absl::UnavailableError("frozen");
@@ -184,8 +184,8 @@ TEST_F(AdminRoutesTest, TheClusterIsShownWithTheMemberThatIsSilent) {
   EXPECT_EQ(response.status, 200);
   const json::Value cluster = *json::parse(response.body);
   EXPECT_TRUE(cluster.at("leader").is_null());
-  EXPECT_EQ(cluster.at("members").at(0).at("role"), "silent");
-  EXPECT_THAT(response.body, HasSubstr("no member of the order executor answers"));
+  EXPECT_EQ(cluster.at("members").at(0).at("role"), "unreachable");
+  EXPECT_THAT(response.body, HasSubstr("no order executor member responds"));
 }
 
 }  // namespace

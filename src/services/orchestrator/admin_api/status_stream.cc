@@ -14,7 +14,7 @@ namespace bookstore::orchestrator {
 namespace {
 
 constexpr base::DurationMs kSecondMs = 1'000;
-constexpr base::DurationMs kAskMs = 500;  // a frozen member costs so much, and no more
+constexpr base::DurationMs kAskMs = 500;  // Bounds the delay that a hung member causes.
 constexpr size_t kViewersMax = 50;
 constexpr size_t kKeptMax = 1'500;
 
@@ -32,17 +32,17 @@ json::Object group_json(const orders::WaitingOrders::Group& group) {
                                         : json::Value(nullptr)}};
 }
 
-// Why an order cannot be executed now, as the executor's leader met it.
+// Returns an issue if the executor leader has paused dispatch because inventory is unavailable.
 base::Trouble paused_reason(const std::vector<executor_client::MemberStatus>& members) {
   for (const auto& member : members) {
     if (member.status.ok() && member.status->leader() && member.status->inventory_paused()) {
-      return {kNoAnswer, "it did not answer when last asked for stock"};
+      return {kNoAnswer, "it did not respond to the last stock request"};
     }
   }
   return {};
 }
 
-// What somebody should know, though nothing is gone.
+// Returns the readiness issues that do not make a service unavailable.
 json::Array remarks_json(const process::Readiness::Report& report) {
   json::Array remarks;
   for (const process::Readiness::Check& check : report.checks) {
@@ -52,7 +52,7 @@ json::Array remarks_json(const process::Readiness::Report& report) {
   return remarks;
 }
 
-// The services that orders need, but for the executors: they are members of the group.
+// Returns the health of the services. Executors are omitted because they appear as cluster members.
 json::Array services_json(const process::Readiness::Report& report,
                           const std::vector<executor_client::MemberStatus>& members) {
   json::Array services;
@@ -70,7 +70,8 @@ json::Array services_json(const process::Readiness::Report& report,
   return services;
 }
 
-// What a viewer should hear of at once when it changes.
+// Summarizes the leader, the member roles and the service health. A change of this string is sent
+// to viewers immediately.
 std::string shape_of(const json::Object& cluster) {
   std::string shape = json::write(cluster.at("leader"));
   for (const json::Value& member : cluster.at("members").as_array()) {
@@ -85,16 +86,17 @@ std::string shape_of(const json::Object& cluster) {
 json::Object second_json(const AnswerMeter::Count& answers,
                          const absl::StatusOr<orders::WaitingOrders>& waiting) {
   json::Object second = {
-      {"over_ms", answers.over_ms},        {"accepted", answers.accepted},
+      {"window_ms", answers.over_ms},        {"accepted", answers.accepted},
       {"refused", answers.refused},        {"median_ms", or_null(answers.median_ms)},
-      {"p99_ms", or_null(answers.p99_ms)}, {"waiting", nullptr}};  // the database does not say
+      // `waiting` stays null if the query failed.
+      {"p99_ms", or_null(answers.p99_ms)}, {"waiting", nullptr}};
   if (!waiting.ok()) return second;
   json::Object queue;
   for (const auto& [name, group] : waiting->accepted) queue[name] = group_json(group);
   second["waiting"] = json::Object{{"accepted", std::move(queue)},
                                    {"needs_attention", group_json(waiting->needs_attention)},
                                    {"in_review", group_json(waiting->in_review)},
-                                   {"ever_an_order", waiting->ever_an_order}};
+                                   {"has_orders", waiting->ever_an_order}};
   return second;
 }
 
@@ -102,7 +104,7 @@ json::Object second_json(const AnswerMeter::Count& answers,
 
 PlatformWatch::PlatformWatch(const Shop& shop, const process::Readiness& readiness)
     : shop_(shop), readiness_(readiness) {
-  task_.start({.thread_name = "platform-watch"}, [this](std::stop_token) { return poll(); });
+  task_.start({.thread_name = "status-stream"}, [this](std::stop_token) { return poll(); });
 }
 
 PlatformWatch::~PlatformWatch() {
@@ -167,7 +169,8 @@ base::DurationMs PlatformWatch::poll() {
   return viewers.empty() ? 0 : now_ms + kLookMs - shop_.clock.steady_ms();
 }
 
-// Empty: all are as they were.
+// Polls the status and returns the events to send. Returns an empty string if nothing has changed
+// and `with_orders` is false.
 std::string PlatformWatch::look(bool with_orders) {
   const auto deadline = shop_.within(kAskMs);
   const auto members = shop_.executor.status({.deadline = deadline});
@@ -176,9 +179,9 @@ std::string PlatformWatch::look(bool with_orders) {
   json::Object cluster = executor_client::to_json(executor_client::report_group(members));
   const process::Readiness::Report report = readiness_.report();
   cluster["services"] = services_json(report, members);
-  cluster["remarks"] = remarks_json(report);
+  cluster["warnings"] = remarks_json(report);
   const std::vector<std::string> off = switched_off(*shop_.policies);
-  cluster["switched_off"] = json::Array(off.begin(), off.end());
+  cluster["forced_open"] = json::Array(off.begin(), off.end());
   cluster["at"] = at;
   const std::string before = std::exchange(shape_, shape_of(cluster));
   const bool changed = before != shape_;

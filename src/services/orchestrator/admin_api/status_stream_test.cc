@@ -11,8 +11,8 @@ namespace {
 using ::testing::AllOf;
 using ::testing::HasSubstr;
 
-// A leader that can be taken away, and a shop that sells.
-class PlatformWatchTest : public ApiTest {
+// Runs a fake executor whose leadership the test controls through `is_leader_`.
+class StatusStreamTest : public ApiTest {
  protected:
   void SetUp() override {
     ApiTest::SetUp();
@@ -36,11 +36,11 @@ class PlatformWatchTest : public ApiTest {
   std::atomic<int> looks_ = 0;
 };
 
-TEST_F(PlatformWatchTest, TellsAtOnceWhoLeadsAndEachSecondHowOrdersDo) {
-  platform_->readiness.set("payment", "it does not answer");
+TEST_F(StatusStreamTest, StreamsLeaderChangesAndOrderStatistics) {
+  platform_->readiness.set("payment", "timed out");
   const auto viewer = look();
   EXPECT_THAT(viewer->events("event: cluster"), HasSubstr("\"leader\":1"));
-  EXPECT_THAT(viewer->events("payment"), HasSubstr("it does not answer"));
+  EXPECT_THAT(viewer->events("payment"), HasSubstr("timed out"));
   const std::string order_id = id_of(checkout(cart()));
   project(order_id, orders::State::kAccepted);
   EXPECT_THAT(viewer->events("\"accepted\":1,\"refused\":0"), HasSubstr("event: second"));
@@ -49,32 +49,32 @@ TEST_F(PlatformWatchTest, TellsAtOnceWhoLeadsAndEachSecondHowOrdersDo) {
   EXPECT_THAT(viewer->events("\"leader\":null"), HasSubstr("\"leader\":null"));
   platform_->backends.overview.stop();
   EXPECT_TRUE(viewer->finished());
-  EXPECT_EQ(look()->answer().status, 503) << "the process drains";
+  EXPECT_EQ(look()->answer().status, 503) << "new streams are rejected after stop()";
 }
 
-TEST_F(PlatformWatchTest, TellsWhatIsWrongThoughNobodyIsGone) {
-  platform_->readiness.remark("failure policy", [] { return std::string("spoiled"); });
-  EXPECT_THAT(look()->events("spoiled"), HasSubstr(R"("remarks":["failure policy: spoiled"])"));
+TEST_F(StatusStreamTest, IncludesReadinessWarnings) {
+  platform_->readiness.remark("failure policy", [] { return std::string("invalid"); });
+  EXPECT_THAT(look()->events("invalid"), HasSubstr(R"("warnings":["failure policy: invalid"])"));
 }
 
-TEST_F(PlatformWatchTest, WhoComesLaterHearsWhatWasSeenBefore) {
+TEST_F(StatusStreamTest, NewViewerReceivesHistory) {
   look()->events("event: second");
   const http::Response head = look()->answer();
   EXPECT_EQ(head.headers.get("Content-Type"), "text/event-stream");
   EXPECT_THAT(head.body, HasSubstr("event: second"));
 }
 
-TEST_F(PlatformWatchTest, WhoIsWokenByAnAlarmSeesHowItBegan) {
+TEST_F(StatusStreamTest, RecordsHistoryWithoutViewers) {
   for (int seen = 0; seen < 3; ++seen) {
     looks_.wait(seen);
-    if (seen == 0) leads_ = false;  // nobody is there to see it
+    if (seen == 0) leads_ = false;  // No viewer is connected.
   }
   EXPECT_EQ(platform_->backends.overview.viewers(), 0u);
   EXPECT_THAT(look()->answer().body,
               AllOf(HasSubstr("\"leader\":1"), HasSubstr("\"leader\":null")));
 }
 
-TEST(AnswerMeter, CountsWhatCameSinceTheLastQuestion) {
+TEST(CheckoutStats, CountsResponsesSincePreviousSnapshot) {
   base::SystemClock clock;
   AnswerMeter meter(clock);
   const auto answered = [&](int status) {

@@ -12,7 +12,7 @@ namespace {
 using ExchangePtr = std::shared_ptr<http::Exchange>;
 using Verdict = AdminToken::Verdict;
 
-// What the browser keeps under `name` (RFC 6265, 4.2); empty when it has none.
+// Returns the value of the cookie `name` (RFC 6265, 4.2), or an empty string if it is absent.
 std::string_view cookie_of(const http::Request& request, std::string_view name) {
   std::string_view left = request.header("Cookie");
   while (!left.empty()) {
@@ -43,8 +43,8 @@ bool changes_nothing(const http::Request& request) {
   return request.method == "GET" || request.method == "HEAD";
 }
 
-// For /admin alone: the shop's pages have no use for it. A proxy in front that speaks TLS says so;
-// then the cookie never travels without.
+// Returns the Set-Cookie value. The cookie is scoped to /admin, and is marked Secure if a
+// TLS-terminating proxy set X-Forwarded-Proto to https.
 std::string cookie(const http::Request& request, const AdminToken& token, const std::string& value,
                    int64_t seconds) {
   const bool secure = request.header("X-Forwarded-Proto") == "https";
@@ -87,7 +87,7 @@ bool authenticate_operator(const Shop& shop, http::Exchange& exchange) {
 }
 
 void add_session_routes(AdminRouter& router, const Shop& shop) {
-  // The token itself is needed: a session that prolonged itself would never end.
+  // Requires the token, so that a session cannot extend itself indefinitely.
   router.add_token_only("POST", "/admin/v1/session", [&shop](const ExchangePtr& exchange) {
     const http::Request& request = exchange->request();
     const AdminToken& token = *shop.admin_token;

@@ -6,14 +6,14 @@
 
 namespace bookstore::orchestrator {
 
-// Without this header nobody changes anything with a cookie. A browser lets a page send it to its
-// own origin alone: for another one it asks first (CORS), and /admin never agrees. SameSite=Strict
-// is not enough, because every port of a host is the same site.
+// CSRF protection: a cookie-authenticated request that changes state must carry this header.
+// Browsers send a custom header cross-origin only after a CORS preflight, which /admin never
+// allows. SameSite=Strict is not enough, because all ports of a host count as the same site.
 inline constexpr char kConsoleHeader[] = "Bookstore-Console";
 
 // Returns true if the request has the admin token or a valid session cookie. With a cookie, methods
 // other than GET and HEAD also need kConsoleHeader. Otherwise responds with 401 (no credentials) or
-// 403 and returns false. `shop.admin_token` must not be null. Thread-safe.
+// 403 and returns false. `context.admin_token` must not be null. Thread-safe.
 [[nodiscard]] bool authenticate_operator(const Shop& shop, http::Exchange& exchange);
 
 // Like authenticate_operator(), but does not accept a session cookie.
@@ -22,7 +22,8 @@ inline constexpr char kConsoleHeader[] = "Bookstore-Console";
 // Returns true if the request has the admin token or a valid session cookie. Sends no response.
 bool is_operator(const Shop& shop, const http::Request& request);
 
-// The console's way in: the token is shown once, a cookie stands for it afterwards.
+// Registers POST, GET and DELETE /admin/v1/session. The console signs in once with the admin token
+// and uses the session cookie afterwards.
 void add_session_routes(AdminRouter& router, const Shop& shop);
 
 }  // namespace bookstore::orchestrator

@@ -13,10 +13,10 @@ using ::testing::AllOf;
 using ::testing::HasSubstr;
 using ::testing::Not;
 
-// A console that can look at a thing and change it.
-class OperatorDoor : public ::testing::Test {
+// Registers a GET and a POST test route behind operator authentication.
+class AdminAuthTest : public ::testing::Test {
  protected:
-  OperatorDoor() {
+  AdminAuthTest() {
     const auto done = [this](const std::shared_ptr<http::Exchange>& exchange) {
       ++done_;
       exchange->respond({.status = 200});
@@ -29,7 +29,7 @@ class OperatorDoor : public ::testing::Test {
     return serve(router_, {.method = method, .path = path, .headers = std::move(headers)})
         ->answer();
   }
-  // What a browser sends back of the cookie that it was given.
+  // Signs in and returns the Cookie header that a browser would send afterwards.
   std::string sign_in(http::Headers more = {}) {
     more.set("Authorization", bearer_);
     const auto answer = send("POST", "/admin/v1/session", std::move(more));
@@ -46,7 +46,7 @@ class OperatorDoor : public ::testing::Test {
   int done_ = 0;
 };
 
-TEST_F(OperatorDoor, ACookieStandsForTheTokenAndNoScriptCanReadIt) {
+TEST_F(AdminAuthTest, SignInSetsHttpOnlySessionCookie) {
   const std::string cookie = sign_in();
   EXPECT_THAT(set_cookie_, AllOf(HasSubstr("; HttpOnly"), HasSubstr("; SameSite=Strict"),
                                  HasSubstr("; Path=/admin;"), HasSubstr("; Max-Age=43200"),
@@ -59,7 +59,7 @@ TEST_F(OperatorDoor, ACookieStandsForTheTokenAndNoScriptCanReadIt) {
   EXPECT_THAT(set_cookie_, HasSubstr("; Secure"));
 }
 
-TEST_F(OperatorDoor, AForeignPageThatRidesOnTheCookieChangesNothing) {
+TEST_F(AdminAuthTest, CookieWithoutConsoleHeaderCannotChangeState) {
   const std::string cookie = sign_in();
   const auto ridden = send("POST", "/admin/v1/thing", {{"Cookie", cookie}});
   EXPECT_EQ(ridden.status, 403);
@@ -69,10 +69,10 @@ TEST_F(OperatorDoor, AForeignPageThatRidesOnTheCookieChangesNothing) {
   EXPECT_EQ(send("POST", "/admin/v1/thing", {{"Cookie", cookie}, {kConsoleHeader, "1"}}).status,
             200);
   EXPECT_EQ(send("POST", "/admin/v1/thing", {{"Authorization", bearer_}}).status, 200)
-      << "no page has the token";
+      << "the bearer token needs no CSRF header";
 }
 
-TEST_F(OperatorDoor, ASessionEndsAndCannotProlongItself) {
+TEST_F(AdminAuthTest, SessionExpiresAndCannotRenewItself) {
   const std::string cookie = sign_in();
   EXPECT_EQ(send("POST", "/admin/v1/session", {{"Cookie", cookie}, {kConsoleHeader, "1"}}).status,
             401);
@@ -82,14 +82,14 @@ TEST_F(OperatorDoor, ASessionEndsAndCannotProlongItself) {
   EXPECT_EQ(code(send("GET", "/admin/v1/thing", {{"Cookie", cookie}})), "token_missing");
 }
 
-TEST_F(OperatorDoor, SigningOutTakesTheCookieAway) {
+TEST_F(AdminAuthTest, SignOutClearsCookie) {
   const std::string cookie = sign_in();
   const auto out = send("DELETE", "/admin/v1/session", {{"Cookie", cookie}, {kConsoleHeader, "1"}});
   EXPECT_EQ(out.status, 204);
   EXPECT_THAT(std::string(out.headers.get("Set-Cookie")), HasSubstr("=; Path=/admin; Max-Age=0;"));
 }
 
-TEST_F(OperatorDoor, NobodyMakesASessionOfHisOwn) {
+TEST_F(AdminAuthTest, RejectsForgedSession) {
   const std::string cookie = sign_in();
   for (size_t at = cookie.find('=') + 1; at < cookie.size(); ++at) {
     std::string other = cookie;

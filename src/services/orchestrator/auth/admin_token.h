@@ -11,29 +11,30 @@
 
 namespace bookstore::orchestrator {
 
-// How long a browser is signed in before the token is asked for again: a long shift.
+// Lifetime of a console session: 12 hours, enough for a long shift.
 inline constexpr base::DurationMs kSessionMs = 12LL * 60 * 60 * 1'000;
 
-// The secret that an operator shows: `Authorization: Bearer <64 hex digits>`, and what a browser
-// keeps instead of it once it has been shown, a session. Any thread.
+// Verifies the operators' secret (`Authorization: Bearer <64 hex digits>`), and issues and verifies
+// the sessions that browsers use in its place. Immutable and thread-safe.
 class AdminToken {
  public:
-  // From a file like the platform's key: 64 hex digits, for its owner alone.
+  // Loads the token from a file in the format of the platform key: 64 hex digits, readable only by
+  // its owner. Returns an error otherwise.
   static absl::StatusOr<std::shared_ptr<const AdminToken>> load(const std::filesystem::path& file);
   explicit AdminToken(crypto::Secret token);
 
   enum class Verdict { kWelcome, kMissing, kWrong };
-  // Takes as long whatever is wrong with a token of the right length.
+  // Checks the value of an Authorization header. The comparison takes constant time.
   Verdict judge(std::string_view authorization) const;
 
-  // "<its end in seconds>.<64 hex digits of HMAC-SHA256>", good until kSessionMs after `now_ms`.
-  // Nothing of it is stored, so every orchestrator knows it, and no number of them fills a memory;
-  // another token ends them all.
+  // Returns "<expiry in Unix seconds>.<64 hex digits of HMAC-SHA256>", valid until kSessionMs after
+  // `now_ms`. Sessions are stateless, so every orchestrator accepts them and they use no memory.
+  // Changing the token invalidates all of them.
   std::string begin_session(base::WallMs now_ms) const;
-  // One that we began and that has not ended.
+  // Returns true if `session` was issued with this token and has not expired.
   bool knows_session(std::string_view session, base::WallMs now_ms) const;
-  // The cookie that holds it. Its name differs from platform to platform: browsers share cookies
-  // between the shop of a host, and two consoles may be open side by side.
+  // Returns the name of the session cookie. It is derived from the token because browsers share
+  // cookies between the ports of a host, and the consoles of two platforms may be open at once.
   const std::string& cookie_name() const { return cookie_name_; }
 
  private:

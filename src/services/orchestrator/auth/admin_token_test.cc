@@ -14,12 +14,12 @@ namespace {
 
 using Verdict = AdminToken::Verdict;
 
-TEST(AdminToken, IsShownAsABearerTokenAndNothingElseOpensTheDoor) {
+TEST(AdminToken, AcceptsOnlyExactBearerToken) {
   const std::string bytes(32, '\xa7');
   const AdminToken token{crypto::Secret(bytes)};
   const std::string hex = base::to_hex(bytes);
   EXPECT_EQ(token.judge("Bearer " + hex), Verdict::kWelcome);
-  EXPECT_EQ(token.judge("bearer " + hex), Verdict::kWelcome) << "a scheme has no case";
+  EXPECT_EQ(token.judge("bearer " + hex), Verdict::kWelcome) << "the scheme is case-insensitive";
   EXPECT_EQ(token.judge(""), Verdict::kMissing);
   EXPECT_EQ(token.judge("Basic " + hex), Verdict::kMissing);
   EXPECT_EQ(token.judge("Bearer"), Verdict::kMissing);
@@ -34,7 +34,7 @@ TEST(AdminToken, IsShownAsABearerTokenAndNothingElseOpensTheDoor) {
   }
 }
 
-TEST(AdminToken, AFileThatOthersMayReadIsRefused) {
+TEST(AdminToken, LoadRejectsWorldReadableFile) {
   const auto file =
       std::filesystem::temp_directory_path() / ("admin-token-" + std::to_string(getpid()));
   std::ofstream(file) << std::string(64, 'a') << "\n";

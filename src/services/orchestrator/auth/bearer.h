@@ -5,8 +5,8 @@
 
 namespace bookstore::orchestrator {
 
-// What follows "Bearer " (in any case) in the value of an Authorization header; empty for another
-// scheme and for no header. May be anything: it is for the caller to judge.
+// Returns the text after "Bearer " (case-insensitive) in an Authorization header value, or nullopt
+// for another scheme or an empty value. The token is not validated.
 std::optional<std::string_view> bearer_token(std::string_view authorization);
 
 }  // namespace bookstore::orchestrator

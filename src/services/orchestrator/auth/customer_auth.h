@@ -8,17 +8,19 @@
 
 namespace bookstore::orchestrator {
 
-// Who comes with a request: the customer of the token in its Authorization header.
+// How a route treats the customer token in the Authorization header.
 enum class Token {
-  kOptional,  // without one the caller goes on with an empty customer id
-  kForgiven,  // the same with one that is not valid (any more): a sale never waits for it
-  kNeeded,    // without one: 401 `customer_token_missing`
+  kOptional,  // A missing token yields an empty customer id; an invalid one gets 401.
+  kForgiven,  // A missing or invalid token yields an empty id, so it never blocks a sale.
+  kNeeded,  // A missing or invalid token gets 401.
 };
 
-// Empty when it has answered the request: with 401 and WWW-Authenticate (RFC 6750), for want of a
-// token that is needed, or for one that is not ours, was changed or has ended
-// (`customer_token_invalid`: it is never taken for none). Another scheme than Bearer is no token.
-// The token goes nowhere from here.
+// Authenticates the customer by bearer token and returns the customer id, which is empty for an
+// anonymous request. Another scheme than Bearer counts as a missing token. The token is neither
+// logged nor forwarded.
+//
+// On failure, responds with 401 and WWW-Authenticate (RFC 6750) and returns nullopt. The code is
+// `customer_token_missing`, or `customer_token_invalid` for a forged or expired token.
 std::optional<std::string> customer_at_the_door(http::Exchange& exchange, const Shop& shop,
                                                 Token token);
 

@@ -10,13 +10,16 @@
 
 namespace bookstore::orchestrator {
 
-// A book as the API shows it. `available` is what can be sold now; empty when that is not known.
-// Where the shop serves the picture.
+// Returns the URL path of the cover image `name`.
 std::string cover_path(const std::string& name);
 
+// Returns the API representation of a book. `available` is the number of copies that can be sold
+// now; the field is omitted if it is unknown.
 json::Object book_json(const catalogue::Book& book, std::optional<int64_t> available);
+// Returns the URL path of a book.
 std::string book_path(const std::string& book_id);
 
+// Returns the API representation of a suggestion, with a link to its book.
 json::Object suggestion_json(const contracts::suggestions::Suggestion& suggestion);
 
 }  // namespace bookstore::orchestrator

@@ -19,7 +19,7 @@ json::Array pairs(const catalogue::FilterCounts::Of<Value>& counts) {
   return array;
 }
 
-// By the names of the parameters that set them.
+// The keys are the names of the filters' query parameters.
 json::Object counts_json(const catalogue::FilterCounts& counts) {
   return {{"language", pairs(counts.languages)},
           {"subject", pairs(counts.subjects)},
@@ -55,7 +55,7 @@ std::optional<catalogue::FilterCounts> counts_or_none(
   auto counts = among ? counter.count_among(*among, request.filters, deadline)
                       : counter.count(request.filters, deadline);
   if (counts.ok()) return *std::move(counts);
-  telemetry::Throttle("books_not_counted", "", 5'000)
+  telemetry::Throttle("filter_count_failed", "", 5'000)
       .log(telemetry::Level::kWarning, {{"reason", base::describe(counts.status())}});
   return std::nullopt;
 }

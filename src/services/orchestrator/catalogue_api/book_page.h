@@ -16,32 +16,35 @@
 
 namespace bookstore::orchestrator {
 
-// 400: a cursor that no page gave.
+// This file has the helpers shared by the listing and search modes of GET /v1/books.
+
+// Responds with 400 for a cursor that did not come from a previous page.
 void refuse_cursor(http::Exchange& exchange);
 
-// What can be sold is a courtesy: without it the books are shown all the same. Blocks.
+// Returns the available copies by book id. Stock levels are optional in responses, so a database
+// error yields an empty map. Blocks.
 std::map<std::string, int64_t> available_or_none(const Shop& shop,
                                                  const std::vector<std::string>& book_ids,
                                                  base::Deadline deadline);
 std::optional<int64_t> find_available(const std::map<std::string, int64_t>& available,
                                       const std::string& book_id);
 
-// One page of books, in the order asked for or by how well they answer a question.
+// One page of a book listing or of search results.
 struct BookPage {
   std::vector<catalogue::ListedBook> books;
-  std::string next_cursor;  // empty: the last page
-  // Set in the answer to a question: which ways to search did not take part.
+  std::string next_cursor;  // Empty on the last page.
+  // Search methods that were unavailable or incomplete. Set only for search results.
   std::optional<std::vector<std::string>> degraded;
-  std::string read_as;                      // the question, where it was read otherwise than asked
-  std::vector<catalogue::ListedBook> near;  // where no book answers: what is nearest
-  std::optional<catalogue::FilterCounts> counts;  // beside a first page
+  std::string read_as;  // The corrected query; empty if it was used as given.
+  std::vector<catalogue::ListedBook> near;  // Closest books if there is no match.
+  std::optional<catalogue::FilterCounts> counts;  // Only on the first page.
 };
-// A courtesy too: without them a page offers no filters. Of the books `among`, or of all.
-// Blocks.
+// Counts the books per filter value, within `among` or in the whole catalogue. Returns nullopt
+// after the first page or on a database error; the response then has no counts. Blocks.
 std::optional<catalogue::FilterCounts> counts_or_none(
     const Shop& shop, const catalogue::BrowseRequest& request,
     const std::optional<std::vector<std::string>>& among, base::Deadline deadline);
-// Answers with the page, its tag and the link to the next one. Blocks in the database.
+// Responds with the page, its ETag and a Link header for the next page. Blocks on the database.
 void answer_page(const Shop& shop, const std::shared_ptr<http::Exchange>& exchange,
                  const catalogue::BrowseRequest& request, const BookPage& page,
                  base::Deadline deadline);

@@ -5,7 +5,7 @@
 
 namespace bookstore::orchestrator {
 
-// GET /v1/books and /v1/books/{id}.
+// Registers GET /v1/books (listing and search) and GET /v1/books/{id}.
 void add_book_routes(http::Router& router, const Shop& shop);
 
 }  // namespace bookstore::orchestrator

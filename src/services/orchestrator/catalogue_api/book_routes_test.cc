@@ -26,7 +26,7 @@ class BookRoutesTest : public ApiTest {
   }
 };
 
-TEST_F(BookRoutesTest, APageLeadsToTheNextAndTheLastToNone) {
+TEST_F(BookRoutesTest, OnlyNonFinalPagesLinkToNextPage) {
   const http::Response first = get("/v1/books?limit=1");
   EXPECT_EQ(first.status, 200);
   EXPECT_THAT(first.body, HasSubstr("\"next_cursor\":\"dune\""));
@@ -38,7 +38,7 @@ TEST_F(BookRoutesTest, APageLeadsToTheNextAndTheLastToNone) {
   EXPECT_FALSE(last.headers.has("Link"));
 }
 
-TEST_F(BookRoutesTest, FiltersHoldAndStayInTheLink) {
+TEST_F(BookRoutesTest, FiltersApplyAndPersistInNextLink) {
   put({book("emma", "Emma", "Jane Austen")});
   const http::Response first =
       get("/v1/books?language=en&subject=science+fiction&max_price=1300&in_stock=true&limit=1");
@@ -50,7 +50,7 @@ TEST_F(BookRoutesTest, FiltersHoldAndStayInTheLink) {
   EXPECT_THAT(get("/v1/books?language=en").body, Not(HasSubstr("Noli")));
 }
 
-TEST_F(BookRoutesTest, AFirstPageSaysWhatEachFilterWouldLeave) {
+TEST_F(BookRoutesTest, OnlyFirstPageIncludesFilterCounts) {
   const http::Response first = get("/v1/books");
   EXPECT_THAT(first.body, HasSubstr(R"("total":2,"counts":{"language":[["en",1],["es",1]],)"));
   EXPECT_THAT(first.body, HasSubstr(R"("in_stock":[["true",2]]})"));
@@ -58,7 +58,7 @@ TEST_F(BookRoutesTest, AFirstPageSaysWhatEachFilterWouldLeave) {
   EXPECT_THAT(get("/v1/books?page=2").body, Not(HasSubstr("counts")));
 }
 
-TEST_F(BookRoutesTest, WrongParametersAreNamed) {
+TEST_F(BookRoutesTest, ErrorNamesInvalidParameter) {
   for (const char* path :
        {"/v1/books?limit=0", "/v1/books?limit=101", "/v1/books?limit=x", "/v1/books?limit="}) {
     const http::Response response = get(path);
@@ -71,7 +71,7 @@ TEST_F(BookRoutesTest, WrongParametersAreNamed) {
   }
 }
 
-TEST_F(BookRoutesTest, ABookHasATagThatFollowsItsStock) {
+TEST_F(BookRoutesTest, EtagChangesWithStock) {
   const http::Response response = get("/v1/books/noli");
   EXPECT_EQ(response.body,
             R"({"id":"noli","title":"Noli me tangere","authors":["José Rizal"],"year":1887,)"
@@ -84,14 +84,14 @@ TEST_F(BookRoutesTest, ABookHasATagThatFollowsItsStock) {
   EXPECT_EQ(get("/v1/books/noli", {{"If-None-Match", tag}}).status, 200);
 }
 
-TEST_F(BookRoutesTest, ABookThatInventoryDoesNotKnowIsShownAllTheSame) {
+TEST_F(BookRoutesTest, BookWithoutStockRowOmitsAvailability) {
   sql("DELETE FROM inventory.stock");
   const http::Response response = get("/v1/books/noli");
   EXPECT_EQ(response.status, 200);
   EXPECT_THAT(response.body, Not(HasSubstr("available")));
 }
 
-TEST_F(BookRoutesTest, UnknownBooksAre404AndALostDatabase503) {
+TEST_F(BookRoutesTest, UnknownBookReturns404AndDatabaseFailure503) {
   EXPECT_EQ(get("/v1/books/b9").status, 404);
   EXPECT_EQ(get("/v1/books/%20").status, 404);
   TestDatabase::shared().let_in(false);

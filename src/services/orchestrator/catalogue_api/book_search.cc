@@ -20,9 +20,9 @@ using Words = absl::StatusOr<catalogue::KeywordSearch::Answer>;
 using Meaning = absl::StatusOr<contracts::suggestions::SearchReply>;
 
 constexpr size_t kNearMissesMax = 5;
-constexpr base::DurationMs kMeaningMs = 500;  // then words alone answer
+constexpr base::DurationMs kMeaningMs = 500;  // After this, only the keyword results are used.
 
-// What both ways to search found.
+// Results of the two search methods. Each is empty until it arrives.
 struct Heard {
   std::optional<Words> words;
   std::optional<Meaning> meaning;
@@ -40,9 +40,9 @@ catalogue::SearchLists lists_of(Heard heard) {
   return lists;
 }
 
-// One question while its answers are awaited. Words and meaning arrive on threads of their own; the
-// last of them goes on. With filters set it is also asked without: only so can be said how many
-// books another value of a filter would leave.
+// State of one search in flight. The keyword and semantic results arrive on different threads, and
+// the last to arrive triggers the response. If filters are set, the first page also runs the search
+// without them, which is needed to count the matches for the other filter values.
 class BookSearch : public std::enable_shared_from_this<BookSearch> {
  public:
   BookSearch(const Shop& shop, std::shared_ptr<http::Exchange> exchange,
@@ -91,7 +91,7 @@ class BookSearch : public std::enable_shared_from_this<BookSearch> {
                            });
   }
 
-  // True when it was the last that was waited for.
+  // Stores a result. Returns true if no other result is outstanding.
   bool arrived(Heard BookSearch::*where, std::optional<Words> words,
                std::optional<Meaning> meaning) {
     const std::lock_guard lock(mutex_);
@@ -104,11 +104,12 @@ class BookSearch : public std::enable_shared_from_this<BookSearch> {
     return complete(found_) && (!wide_asked_ || complete(wide_));
   }
 
-  // Nobody else touches the lists any more. On a database thread.
+  // Ranks the results and responds. Runs on a database thread after all results have arrived, so it
+  // needs no lock.
   void answer() {
     if (!found_.words->ok()) return refuse_read(*exchange_, found_.words->status());
     if (found_.meaning && !found_.meaning->ok()) {
-      telemetry::Throttle("search_without_meaning", "", 5'000)
+      telemetry::Throttle("semantic_search_failed", "", 5'000)
           .log(telemetry::Level::kWarning, {{"reason", found_.meaning->status().ToString()}});
     }
     BookPage page{.degraded = std::vector<std::string>(), .read_as = (*found_.words)->read_as};
@@ -119,7 +120,8 @@ class BookSearch : public std::enable_shared_from_this<BookSearch> {
     std::set<std::string> worded(lists.named.begin(), lists.named.end());
     for (const catalogue::Found& found : lists.words) worded.insert(found.id);
     auto ranked = catalogue::rank_answers(request_.mode, std::move(lists));
-    // The cheapest of what was asked for, not of all that is a little like it.
+    // With an explicit sort order, drop semantic-only matches. Otherwise a loosely related book
+    // could come first, for example because it is the cheapest.
     if (request_.sort != catalogue::Sort::kUsual && !worded.empty())
       std::erase_if(ranked, [&](const std::string& id) { return !worded.contains(id); });
     if (degraded) page.degraded->push_back("semantic");
@@ -128,7 +130,7 @@ class BookSearch : public std::enable_shared_from_this<BookSearch> {
     answer_page(shop_, exchange_, request_, page, deadline_);
   }
 
-  // Every value of a filter is counted among the answers to the question alone.
+  // Counts the filter values among the results of the unfiltered search.
   void count(const std::vector<std::string>& ranked, BookPage& page) {
     if (wide_asked_ && !wide_.words->ok()) return;
     page.counts = counts_or_none(
@@ -138,12 +140,12 @@ class BookSearch : public std::enable_shared_from_this<BookSearch> {
     if (page.counts) page.counts->total = static_cast<int64_t>(ranked.size());
   }
 
-  // False: the books could not be read, and that is answered.
+  // Loads the books of the requested page. On a database error, responds and returns false.
   bool read_page(const std::vector<std::string>& ranked, const std::vector<std::string>& near,
                  BookPage& page) {
     const size_t first = std::min(position_.offset, ranked.size());
     const size_t last = std::min(first + request_.limit, ranked.size());
-    const bool all = request_.sort != catalogue::Sort::kUsual;  // must be seen to be sorted
+    const bool all = request_.sort != catalogue::Sort::kUsual;  // Sorting needs all books.
     std::vector<std::string> ids = all ? ranked : slice(ranked, first, last);
     auto books = read_books(ids);
     auto near_books = read_books(near);
@@ -176,7 +178,7 @@ class BookSearch : public std::enable_shared_from_this<BookSearch> {
     return std::nullopt;
   }
 
-  // A book that is gone by now is left out.
+  // Returns `books` in the order of `ids`, skipping books that have been deleted.
   static std::vector<catalogue::ListedBook> in_order_of(const std::vector<std::string>& ids,
                                                         std::vector<catalogue::ListedBook> books) {
     std::unordered_map<std::string, catalogue::ListedBook*> by_id;
@@ -194,10 +196,10 @@ class BookSearch : public std::enable_shared_from_this<BookSearch> {
   const catalogue::BrowseRequest request_;
   catalogue::SearchPosition position_;
   const base::Deadline deadline_;
-  const bool meaning_wanted_;  // the mode wants it and the question is no ISBN
-  const bool meaning_asked_;   // and the page before had it
-  const bool wide_asked_;      // without the filters, too
-  std::mutex mutex_;           // guards what follows until all has arrived
+  const bool meaning_wanted_;  // The mode includes it and the query is not an ISBN.
+  const bool meaning_asked_;  // Wanted, and the previous page used it too.
+  const bool wide_asked_;  // Also search without the filters.
+  std::mutex mutex_;  // Guards the results until all have arrived.
   Heard found_, wide_;
 };
 

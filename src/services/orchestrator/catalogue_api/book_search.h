@@ -8,11 +8,14 @@
 
 namespace bookstore::orchestrator {
 
-// Answers a question (GET /v1/books?q=…): words from the database and meaning from the suggestions
-// service at the same time, then one ranking of both. A question that no book answers gets no
-// items, and beside them what is nearest. Without the service, or while some books have no vector,
-// the answer is by words and says "semantic" in `degraded`. Each page is computed anew. Any thread;
-// `shop` outlives the exchange.
+// Handles a search (GET /v1/books?q=…). Runs a keyword search in the database and a semantic search
+// in the suggestions service concurrently, then merges both into one ranking. If nothing matches,
+// `items` is empty and `suggestions` holds the closest books.
+//
+// If the service is unavailable or some books have no vector yet, the response relies on the
+// keyword results and lists "semantic" in `degraded`. Each page repeats the search.
+//
+// Responds asynchronously. Thread-safe. `context` must outlive the exchange.
 void search_books(const Shop& shop, const std::shared_ptr<http::Exchange>& exchange,
                   catalogue::BrowseRequest request);
 

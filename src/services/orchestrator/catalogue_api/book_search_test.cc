@@ -1,4 +1,4 @@
-// GET /v1/books?q=: what is made of the answers of the database and of the suggestions.
+// Tests how GET /v1/books?q= combines keyword and semantic results.
 #include "orchestrator/catalogue_api/book_search.h"
 
 #include <gmock/gmock.h>
@@ -17,7 +17,7 @@ using Ids = std::vector<std::string>;
 using contracts::suggestions::SearchReply;
 using contracts::suggestions::SearchRequest;
 
-// Two books have the word, and meaning finds the second and a third.
+// For the query "sea", the keyword search finds books a and b, and the semantic search c and b.
 class BookSearchTest : public ApiTest {
  protected:
   void SetUp() override {
@@ -70,7 +70,7 @@ class BookSearchTest : public ApiTest {
   std::vector<SearchRequest> meant_;
 };
 
-TEST_F(BookSearchTest, WordsAndMeaningAreFusedUnlessOneIsAskedFor) {
+TEST_F(BookSearchTest, FusesKeywordAndSemanticResultsByDefault) {
   EXPECT_THAT(ask("q=sea").ids, ElementsAre("a", "b", "c"));
   EXPECT_THAT(ask("q=sea&mode=hybrid").ids, ElementsAre("a", "b", "c"));
   EXPECT_THAT(ask("q=sea&mode=keyword").ids, ElementsAre("a", "b"));
@@ -78,7 +78,7 @@ TEST_F(BookSearchTest, WordsAndMeaningAreFusedUnlessOneIsAskedFor) {
   EXPECT_THAT(ask("q=sea").degraded, IsEmpty());
 }
 
-TEST_F(BookSearchTest, MeaningIsAskedWithTheSameFiltersAndOnceWithout) {
+TEST_F(BookSearchTest, SemanticSearchRunsWithAndWithoutFilters) {
   ask("q=%20the%20sea&language=en&subject=war&max_price=5&in_stock=true&author=London");
   const std::lock_guard lock(mutex_);
   ASSERT_EQ(meant_.size(), 2u);
@@ -95,7 +95,7 @@ TEST_F(BookSearchTest, MeaningIsAskedWithTheSameFiltersAndOnceWithout) {
   EXPECT_FALSE(wide.has_price_minor_max());
 }
 
-TEST_F(BookSearchTest, FiltersAreCountedAmongAllAnswersToTheQuestion) {
+TEST_F(BookSearchTest, FilterCountsCoverUnfilteredResults) {
   const auto counted = [this](const std::string& parameters) {
     return *json::parse(get("/v1/books?" + parameters).body);
   };
@@ -103,20 +103,20 @@ TEST_F(BookSearchTest, FiltersAreCountedAmongAllAnswersToTheQuestion) {
   const json::Value spanish = counted("q=sea&language=es");
   EXPECT_EQ(spanish.at("total"), 1);
   EXPECT_EQ(spanish.at("counts").at("language"), *json::parse(R"([["en",2],["es",1]])"))
-      << "also those in other languages";
+      << "matches in other languages are counted too";
 }
 
-TEST_F(BookSearchTest, WithoutTheServiceWordsAnswerAndSaySo) {
+TEST_F(BookSearchTest, FallsBackToKeywordsWhenServiceIsUnavailable) {
   mean(absl::UnavailableError("down"));
   for (const char* mode : {"hybrid", "semantic"}) {
     const Answer answer = ask(std::string("q=sea&mode=") + mode);
     EXPECT_THAT(answer.ids, ElementsAre("a", "b")) << mode;
     EXPECT_THAT(answer.degraded, ElementsAre("semantic")) << mode;
   }
-  EXPECT_THAT(ask("q=sea&mode=keyword").degraded, IsEmpty()) << "nothing is missing there";
+  EXPECT_THAT(ask("q=sea&mode=keyword").degraded, IsEmpty()) << "keyword mode does not need the service";
 }
 
-TEST_F(BookSearchTest, WhileSomeBooksHaveNoVectorWordsHelpOutAndItSaysSo) {
+TEST_F(BookSearchTest, IncompleteVectorIndexAddsKeywordResultsAndIsDegraded) {
   SearchReply incomplete = reply_of({{"c", 0.8}});
   incomplete.set_complete(false);
   mean(incomplete);
@@ -125,7 +125,7 @@ TEST_F(BookSearchTest, WhileSomeBooksHaveNoVectorWordsHelpOutAndItSaysSo) {
   EXPECT_THAT(answer.degraded, ElementsAre("semantic"));
 }
 
-TEST_F(BookSearchTest, WhereNoBookAnswersWhatIsNearComesApart) {
+TEST_F(BookSearchTest, NoMatchReturnsNearMissesAsSuggestions) {
   mean(reply_of({{"c", 0.25}, {"b", 0.22}}));
   const auto body = json::parse(get("/v1/books?q=sea&max_price=1").body);
   ASSERT_TRUE(body.ok());
@@ -135,18 +135,18 @@ TEST_F(BookSearchTest, WhereNoBookAnswersWhatIsNearComesApart) {
   EXPECT_EQ(body->at("suggestions").at(0).at("book").at("id").as_string(), "c");
   EXPECT_EQ(body->at("suggestions").at(0).at("reason").as_string(), "near in meaning");
   EXPECT_THAT(get("/v1/books?q=xqzvwk").body, Not(HasSubstr("suggestions")))
-      << "letters without sense are near to nothing";
+      << "a nonsense query has no near misses";
 }
 
-TEST_F(BookSearchTest, AQuestionThatWasReadOtherwiseSaysHow) {
+TEST_F(BookSearchTest, CorrectedQueryIsReturnedInDidYouMean) {
   put({book("big", "Nineteen Eighty-Four", "George Orwell")});
   EXPECT_THAT(get("/v1/books?q=sea").body, Not(HasSubstr("did_you_mean")));
   EXPECT_THAT(get("/v1/books?q=1984").body, HasSubstr(R"("did_you_mean":"nineteen eighty four")"));
 }
 
-TEST_F(BookSearchTest, AnswersAreSortedAsAWholeAndPagesHaveNumbers) {
+TEST_F(BookSearchTest, SortsAcrossPagesAndSupportsPageNumbers) {
   EXPECT_THAT(ask("q=sea&sort=-title").ids, ElementsAre("b", "a"))
-      << "c is near in meaning alone: who sorts wants what was asked for";
+      << "sorting excludes c, which is a semantic-only match";
   const Answer first = ask("q=sea&sort=-title&limit=1");
   EXPECT_THAT(first.ids, ElementsAre("b"));
   EXPECT_THAT(ask("q=sea&sort=-title&limit=1&cursor=" + first.next_cursor).ids, ElementsAre("a"));
@@ -155,7 +155,7 @@ TEST_F(BookSearchTest, AnswersAreSortedAsAWholeAndPagesHaveNumbers) {
   EXPECT_THAT(ask("q=sea&limit=100&page=1000000").ids, IsEmpty());
 }
 
-TEST_F(BookSearchTest, AnIsbnHasNoMeaning) {
+TEST_F(BookSearchTest, IsbnSkipsSemanticSearch) {
   catalogue::Book dune = book("dune", "Dune", "Frank Herbert");
   dune.isbn13 = "9780441013593";
   put({dune});
@@ -166,7 +166,7 @@ TEST_F(BookSearchTest, AnIsbnHasNoMeaning) {
   EXPECT_TRUE(meant_.empty());
 }
 
-TEST_F(BookSearchTest, PagesFollowOnAndTheLastLeadsToNone) {
+TEST_F(BookSearchTest, CursorVisitsEveryResultOnce) {
   Ids seen;
   std::string cursor;
   do {
@@ -179,17 +179,17 @@ TEST_F(BookSearchTest, PagesFollowOnAndTheLastLeadsToNone) {
               HasSubstr("</v1/books?q=sea&limit=1&cursor="));
 }
 
-TEST_F(BookSearchTest, ADegradedFirstPageIsFollowedByPagesOfTheSameKind) {
+TEST_F(BookSearchTest, PagesAfterDegradedFirstPageStayDegraded) {
   mean(absl::UnavailableError("down"));
   const Answer first = ask("q=sea&limit=1");
-  mean(reply_of({{"c", 0.8}, {"b", 0.7}}));  // the service is back
+  mean(reply_of({{"c", 0.8}, {"b", 0.7}}));  // The service recovers.
   const Answer second = ask("q=sea&limit=1&cursor=" + first.next_cursor);
   EXPECT_THAT(first.ids, ElementsAre("a"));
-  EXPECT_THAT(second.ids, ElementsAre("b")) << "no book twice, none left out";
+  EXPECT_THAT(second.ids, ElementsAre("b")) << "no book is repeated or skipped";
   EXPECT_THAT(second.degraded, ElementsAre("semantic"));
 }
 
-TEST_F(BookSearchTest, ACursorBelongsToItsQuestion) {
+TEST_F(BookSearchTest, RejectsCursorOfDifferentQuery) {
   const std::string cursor = ask("q=sea&limit=1").next_cursor;
   for (const std::string& other : {"q=see&cursor=" + cursor, "q=sea&mode=keyword&cursor=" + cursor,
                                    "q=sea&language=en&cursor=" + cursor, "cursor=" + cursor + "!",
@@ -200,7 +200,7 @@ TEST_F(BookSearchTest, ACursorBelongsToItsQuestion) {
   }
 }
 
-TEST_F(BookSearchTest, WrongParametersAreNamed) {
+TEST_F(BookSearchTest, ErrorNamesInvalidParameter) {
   for (const auto& [parameters, name] :
        std::map<std::string, std::string>{{"q=%00", "q"},
                                           {"q=a&mode=x", "mode"},
@@ -215,7 +215,7 @@ TEST_F(BookSearchTest, WrongParametersAreNamed) {
   }
 }
 
-TEST_F(BookSearchTest, ABookThatIsGoneIsLeftOutAndALostDatabaseIs503) {
+TEST_F(BookSearchTest, SkipsDeletedBookAndReturns503WithoutDatabase) {
   mean(reply_of({{"gone", 0.9}, {"c", 0.8}}));
   EXPECT_THAT(ask("q=sea&mode=semantic").ids, ElementsAre("c"));
   TestDatabase::shared().let_in(false);

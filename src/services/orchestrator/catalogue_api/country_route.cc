@@ -11,8 +11,8 @@ namespace {
 
 namespace verification = transaction_verification;
 
-// The table's pattern (postal_pattern.h) as an ECMAScript one. What people write before a code is
-// taken as it is at a checkout.
+// Converts the rule's pattern (postal_pattern.h) to an ECMAScript regular expression. It allows the
+// same optional prefixes as checkout validation, such as the country code.
 std::string code_pattern(const verification::AddressRule& rule) {
   std::string prefixes = std::string(rule.country) + "|CP";
   if (!rule.car_sign.empty()) prefixes += "|" + std::string(rule.car_sign);

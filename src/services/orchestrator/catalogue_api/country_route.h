@@ -5,10 +5,12 @@
 
 namespace bookstore::orchestrator {
 
-// GET /v1/countries: what an address needs in each country, for forms. Made of the rules that judge
-// addresses at a checkout, so that a form asks for nothing else and for nothing less.
+// Registers GET /v1/countries, which lists the required address fields and the postal code pattern
+// of each country. It is generated from the rules that validate addresses at checkout, so that
+// forms require exactly the same fields.
 void add_country_route(http::Router& router);
 
+// Returns the items of that response.
 json::Array countries_json();
 
 }  // namespace bookstore::orchestrator

@@ -20,7 +20,7 @@ json::Object country(std::string_view code) {
   return {};
 }
 
-TEST(Countries, SayWhatAnAddressNeeds) {
+TEST(Countries, ListsRequiredAddressFields) {
   EXPECT_EQ(json::write(country("EE")),
             R"({"code":"EE","required":["line1","city","postal_code"],)"
             R"("postal_code":{"pattern":"^(?:EE|CP|EST)?(?:[0-9][0-9][0-9][0-9][0-9])$",)"
@@ -29,8 +29,8 @@ TEST(Countries, SayWhatAnAddressNeeds) {
             R"({"code":"AE","required":["line1"],"one_of":["city","region"]})");
 }
 
-// A form that follows the patterns sends only what a checkout takes, and refuses no example.
-TEST(Countries, EachPatternTakesItsExampleAndWhatTheRulesTake) {
+// A form that uses the patterns must accept each example and agree with checkout validation.
+TEST(Countries, PatternsAgreeWithCheckoutValidation) {
   int with_codes = 0;
   for (const auto& rule : transaction_verification::address_rules()) {
     const json::Object shown = country(rule.country);
@@ -50,7 +50,7 @@ TEST(Countries, EachPatternTakesItsExampleAndWhatTheRulesTake) {
   EXPECT_GT(with_codes, 150);
 }
 
-TEST(Countries, AreServedAndKept) {
+TEST(Countries, ResponseIsCacheable) {
   http::Router router;
   add_country_route(router);
   const auto first = serve(router, {.method = "GET", .path = "/v1/countries"})->answer();

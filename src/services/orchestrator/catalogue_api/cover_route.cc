@@ -11,8 +11,8 @@ namespace {
 
 using ExchangePtr = std::shared_ptr<http::Exchange>;
 
-// Another picture has another name. The bytes are a stranger's: whatever they are, a browser takes
-// them for a picture and for nothing else.
+// A changed image gets a new name, so the response is immutable. The bytes are untrusted: the
+// headers stop browsers from treating them as anything but an image.
 void answer_cover(http::Exchange& exchange, covers::Cover cover) {
   exchange.respond({.status = 200,
                     .headers = {{"Content-Type", std::move(cover.content_type)},

@@ -5,7 +5,7 @@
 
 namespace bookstore::orchestrator {
 
-// GET /v1/covers/{name}: the picture that a book's `cover` names, for ever.
+// Registers GET /v1/covers/{name}, which serves cover images. Responses are cacheable as immutable.
 void add_cover_route(http::Router& router, const Shop& shop);
 
 }  // namespace bookstore::orchestrator

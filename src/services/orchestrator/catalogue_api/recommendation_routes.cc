@@ -18,7 +18,7 @@ constexpr int64_t kSimilarDefault = 5;
 constexpr int64_t kRecommendedDefault = 10;
 constexpr int64_t kListMax = 20;
 
-// Of the parameter `limit`; answers 400 and gives nothing when it is wrong.
+// Parses the `limit` parameter. If it is invalid, responds with 400 and returns nullopt.
 std::optional<uint32_t> read_limit(http::Exchange& exchange, int64_t fallback) {
   const auto text = exchange.request().query_value("limit");
   const auto limit = text ? parse_number(*text, 1, kListMax) : std::optional(fallback);
@@ -37,14 +37,14 @@ void answer_list(const ExchangePtr& exchange, const Reply& reply) {
     for (const auto& suggestion : reply->suggestions()) {
       items.push_back(suggestion_json(suggestion));
     }
-  } else {  // a page without suggestions is still a page
+  } else {  // Degrade to an empty list instead of failing.
     degraded.emplace_back("suggestions");
   }
   json::Object body;
   body["items"] = std::move(items);
   body["degraded"] = std::move(degraded);
   http::Response response = http::json_response(200, body);
-  // What one customer is shown is for nobody else.
+  // The response is personalized, so shared caches must not store it.
   response.headers.set("Vary", "Authorization");
   response.headers.set("Cache-Control", "private");
   exchange->respond(std::move(response));

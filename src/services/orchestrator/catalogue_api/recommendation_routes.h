@@ -5,8 +5,8 @@
 
 namespace bookstore::orchestrator {
 
-// GET /v1/books/{id}/similar, which leaves out what the customer of a token has, and
-// GET /v1/customers/me/recommendations, which needs one.
+// Registers GET /v1/books/{id}/similar and GET /v1/customers/me/recommendations. The first omits
+// books that the customer already has if a customer token is sent; the second requires the token.
 void add_recommendation_routes(http::Router& router, const Shop& shop);
 
 }  // namespace bookstore::orchestrator

@@ -43,11 +43,11 @@ class RecommendationRoutesTest : public ::testing::Test {
   absl::StatusOr<contracts::suggestions::SuggestReply> reply_ =
       contracts::suggestions::SuggestReply();
   uint32_t asked_limit_ = 0;
-  std::string asked_for_ = "nobody asked";
+  std::string asked_for_ = "not called";
   Platform platform_{kNoDatabase, clock_};
 };
 
-TEST_F(RecommendationRoutesTest, ASuggestionIsShownWithItsReasonAsASentenceAndInParts) {
+TEST_F(RecommendationRoutesTest, SuggestionIncludesTextAndStructuredReason) {
   auto* suggestion = reply_->add_suggestions();
   suggestion->set_book_id("b2");
   suggestion->set_title("Dune");
@@ -68,7 +68,7 @@ TEST_F(RecommendationRoutesTest, ASuggestionIsShownWithItsReasonAsASentenceAndIn
             R"("links":{"self":"/v1/books/b2"}}],"degraded":[]})");
 }
 
-TEST_F(RecommendationRoutesTest, ANextVolumeSaysSoAndWhoWroteBoth) {
+TEST_F(RecommendationRoutesTest, NextVolumeReasonIncludesAuthor) {
   auto& because = *reply_->add_suggestions()->mutable_because();
   because.set_kind(contracts::suggestions::Reason::KIND_SIMILAR);
   because.set_book_id("b1");
@@ -80,7 +80,7 @@ TEST_F(RecommendationRoutesTest, ANextVolumeSaysSoAndWhoWroteBoth) {
                         R"("author":"Kentaro Miura","next_volume":true})"));
 }
 
-TEST_F(RecommendationRoutesTest, WithoutTheSuggestionsServiceTheListIsEmptyAndSaysSo) {
+TEST_F(RecommendationRoutesTest, UnavailableServiceReturnsEmptyDegradedList) {
   reply_ = absl::UnavailableError("down");
   for (const char* path : {kSimilar, kRecommended}) {
     const http::Response response = get(path, bearer());
@@ -91,7 +91,7 @@ TEST_F(RecommendationRoutesTest, WithoutTheSuggestionsServiceTheListIsEmptyAndSa
   EXPECT_EQ(get(kSimilar).status, 404);
 }
 
-TEST_F(RecommendationRoutesTest, ATokenSpeaksForItsCustomerAlone) {
+TEST_F(RecommendationRoutesTest, TokenSelectsCustomer) {
   for (const char* path : {kSimilar, kRecommended}) {
     const http::Response response = get(path, bearer());
     EXPECT_EQ(response.status, 200) << path;
@@ -101,17 +101,17 @@ TEST_F(RecommendationRoutesTest, ATokenSpeaksForItsCustomerAlone) {
   }
 }
 
-TEST_F(RecommendationRoutesTest, RecommendationsNeedAToken) {
+TEST_F(RecommendationRoutesTest, RecommendationsRequireToken) {
   for (const char* authorization : {"", "Basic YTpi"}) {
     const http::Response response = get(kRecommended, authorization);
     EXPECT_EQ(response.status, 401);
     EXPECT_THAT(response.body, HasSubstr("\"code\":\"customer_token_missing\""));
     EXPECT_THAT(std::string(response.headers.get("WWW-Authenticate")), HasSubstr("Bearer realm"));
   }
-  EXPECT_EQ(asked_for_, "nobody asked");
+  EXPECT_EQ(asked_for_, "not called");
 }
 
-TEST_F(RecommendationRoutesTest, ATokenThatIsNotGoodIsNeverTakenForNone) {
+TEST_F(RecommendationRoutesTest, InvalidTokenReturns401) {
   const std::string good = bearer();
   clock_.advance(crypto::kCustomerTokenLifetimeMs);
   for (const std::string& bad : {std::string("Bearer x"), std::string("Bearer "), good}) {
@@ -123,10 +123,10 @@ TEST_F(RecommendationRoutesTest, ATokenThatIsNotGoodIsNeverTakenForNone) {
                   HasSubstr("error=\"invalid_token\""));
     }
   }
-  EXPECT_EQ(asked_for_, "nobody asked");
+  EXPECT_EQ(asked_for_, "not called");
 }
 
-TEST_F(RecommendationRoutesTest, ALimitIsOneToTwenty) {
+TEST_F(RecommendationRoutesTest, RejectsLimitOutsideOneToTwenty) {
   for (const char* query : {"limit=0", "limit=21", "limit=x"}) {
     EXPECT_EQ(get(kSimilar, "", query).status, 400) << query;
     EXPECT_EQ(get(kRecommended, bearer(), query).status, 400) << query;

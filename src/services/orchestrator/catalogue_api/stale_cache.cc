@@ -11,7 +11,8 @@ namespace bookstore::orchestrator {
 namespace {
 
 constexpr base::DurationMs kRememberedMs = 30 * 60'000;
-constexpr base::DurationMs kRenewedMs = 10'000;  // or the most wanted page is copied all the time
+// Minimum age before an entry is replaced. Avoids copying a popular page on every request.
+constexpr base::DurationMs kRenewedMs = 10'000;
 constexpr size_t kPagesMax = 1'000;
 constexpr size_t kPageBytesMax = 128 * 1024;
 
@@ -21,7 +22,7 @@ struct Page {
 };
 using Pages = base::ExpiringMap<std::shared_ptr<const Page>>;
 
-// Empty for what is not remembered.
+// Returns the cache key, or an empty string if the request is not cacheable.
 std::string key_of(const http::Request& request) {
   std::string key = request.path;
   for (const auto& [name, value] : request.query) {
@@ -31,7 +32,8 @@ std::string key_of(const http::Request& request) {
   return key;
 }
 
-// Without the numbers of copies, which each book may lack, and what was counted by them.
+// Removes the optional stock levels and the filter counts, which depend on them. Returns an empty
+// string if `body` cannot be parsed.
 std::string without_stock(const std::string& body) {
   auto read = json::parse(body, {.bytes_max = kPageBytesMax});
   if (!read.ok()) return "";
@@ -44,7 +46,7 @@ std::string without_stock(const std::string& body) {
   return json::write(*read);
 }
 
-// Listens to the answer on its way.
+// Decorator that caches 200 responses and replaces 503 responses with a cached one.
 class RememberedExchange final : public http::Exchange {
  public:
   RememberedExchange(std::shared_ptr<http::Exchange> exchange, std::string key,
@@ -73,7 +75,7 @@ class RememberedExchange final : public http::Exchange {
     const auto known = pages_->find(key_, now_ms);
     if (known && now_ms - (*known)->at_ms < kRenewedMs) return;
     if (response.body.size() > kPageBytesMax) return;
-    // At the capacity the others stay.
+    // If the cache is full, the existing entries stay and this page is not cached.
     (void)pages_->put(key_, std::make_shared<const Page>(Page{response, now_ms}), now_ms);
   }
   void show_instead(http::Response& response, base::SteadyMs now_ms) const {

@@ -5,9 +5,10 @@
 
 namespace bookstore::orchestrator {
 
-// From now on the shelves and books that readers saw in the last half hour are shown again while
-// the database cannot be read, instead of a 503: with `Age`, and without what may be over by now,
-// the copies that can be sold. Searches are not remembered, and no shelf of books in stock.
+// Wraps the registered handlers of GET /v1/books and GET /v1/books/{id} in a stale-if-error cache.
+// If a handler responds with 503, the cache serves a successful response from the last 30 minutes
+// instead, with an Age header and without stock levels, which may be outdated. Searches and
+// listings filtered by `in_stock` are not cached. `clock` must outlive the router's server.
 void show_last_known_books(http::Router& router, const base::Clock& clock);
 
 }  // namespace bookstore::orchestrator

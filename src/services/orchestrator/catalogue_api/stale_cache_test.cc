@@ -11,9 +11,9 @@ namespace {
 constexpr char kShelf[] =
     R"({"items":[{"id":"dune","price":1299,"available":3}],"next_cursor":null,"counts":{}})";
 
-class LastKnownTest : public ::testing::Test {
+class StaleCacheTest : public ::testing::Test {
  protected:
-  LastKnownTest() {
+  StaleCacheTest() {
     for (const char* pattern : {"/v1/books", "/v1/books/{id}", "/v1/orders"}) {
       router_.add("GET", pattern, [this](const auto& exchange) { exchange->respond(answer_); });
     }
@@ -30,22 +30,22 @@ class LastKnownTest : public ::testing::Test {
   http::Response answer_{200, {{"Content-Type", "application/json"}, {"ETag", "\"1\""}}, kShelf};
 };
 
-TEST_F(LastKnownTest, WhatReadersSawIsShownWithoutTheDatabaseAndWithItsAge) {
+TEST_F(StaleCacheTest, ServesCachedPageWithAgeInsteadOf503) {
   EXPECT_EQ(get("/v1/books", "limit=1").body, kShelf);
   answer_ = {503, {{"Retry-After", "1"}}, "{}"};
   clock_.advance(70'000);
   const http::Response shown = get("/v1/books", "limit=1");
   EXPECT_EQ(shown.status, 200);
   EXPECT_EQ(shown.headers.get("Age"), "70");
-  EXPECT_FALSE(shown.headers.has("ETag")) << "it is not what that tag names";
+  EXPECT_FALSE(shown.headers.has("ETag")) << "the body differs from the one with that ETag";
   EXPECT_EQ(shown.body, R"({"items":[{"id":"dune","price":1299}],"next_cursor":null})")
-      << "nobody knows how many copies are left";
-  EXPECT_EQ(get("/v1/books", "limit=2").status, 503) << "nobody saw that";
+      << "stock levels must be removed";
+  EXPECT_EQ(get("/v1/books", "limit=2").status, 503) << "this page was never cached";
   clock_.advance(30 * 60'000);
-  EXPECT_EQ(get("/v1/books", "limit=1").status, 503) << "too long ago";
+  EXPECT_EQ(get("/v1/books", "limit=1").status, 503) << "the entry has expired";
 }
 
-TEST_F(LastKnownTest, ABookIsRememberedAndWhatDependsOnTheMomentIsNot) {
+TEST_F(StaleCacheTest, CachesBooksButNotSearchesStockFiltersOrOrders) {
   answer_.body = R"({"id":"dune","available":1})";
   const std::vector<std::pair<std::string, std::string>> asked = {{"/v1/books/dune", ""},
                                                                   {"/v1/books", "in_stock=true"},

@@ -11,8 +11,8 @@
 
 namespace bookstore::orchestrator {
 
-// Copies that can be sold now, as inventory publishes them; books it does not know are absent.
-// Blocks in the database.
+// Returns the copies that can be sold now by book id, as published by inventory. Books unknown to
+// inventory are absent. Blocks on the database.
 absl::StatusOr<std::map<std::string, int64_t>> read_available(
     postgres::Pool& pool, const std::vector<std::string>& book_ids, base::Deadline deadline);
 

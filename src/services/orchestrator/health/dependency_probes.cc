@@ -18,7 +18,8 @@ base::Trouble trouble_of(const absl::Status& health) {
   return {code, base::str(health.message())};
 }
 
-// One that hangs needs a person and one that is gone does not, so the first outweighs the second.
+// Merges `one` into `all`. The code kUnresponsive takes precedence, because a hung process needs an
+// operator and a crashed one does not.
 void add_trouble(const base::Trouble& one, base::Trouble& all) {
   if (all.none() || one.code == kNoAnswer) all.code = one.code;
   all.reason += (all.none() ? "" : "; ") + one.reason;
@@ -30,9 +31,9 @@ struct Dependencies::Probed {
   std::vector<std::unique_ptr<rpc::HealthCheck>> checks;
   std::function<base::Trouble(base::Deadline)> more;
   bool show_each = false;
-  mutable std::mutex mutex;  // guards what follows
+  mutable std::mutex mutex;  // Guards the members below.
   base::Trouble trouble = base::Trouble::not_asked();
-  std::vector<base::Trouble> troubles;  // of each check
+  std::vector<base::Trouble> troubles;  // One per entry of `checks`.
 
   void ask(const base::Clock& clock) {
     bool serves = false;
@@ -73,7 +74,7 @@ Dependencies::Dependencies(std::vector<Service> services, process::Readiness& re
     const auto reason = [probed, by_policy = service.required_now] {
       base::Trouble why = probed->current();
       if (!why.none() && by_policy && by_policy())
-        why.reason += "; without it the failure policy refuses every order (`without_it`)";
+        why.reason += "; the failure policy rejects all orders while it is unavailable (`without_it`)";
       return why;
     };
     readiness.ask(
@@ -97,15 +98,15 @@ base::Trouble spared_reason(const rpc::BreakerReport& breaker) {
   using State = resilience::CircuitBreaker::State;
   if (breaker.now.state == State::kForcedOpen) {
     const std::string release =
-        absl::StrCat("'./bookstore breakers release ", breaker.peer, "/",
-                     base::absl_view(resilience::to_text(breaker.work)), "' ends that");
+        absl::StrCat("run './bookstore breakers release ", breaker.peer, "/",
+                     base::absl_view(resilience::to_text(breaker.work)), "' to release it");
     return {
         kSwitchedOff,
-        absl::StrCat("no order is sent there: an operator has forced the breaker open, ",
-                     breaker.by_operator ? release : "by the `mode` in the failure policy's file")};
+        absl::StrCat("calls are rejected because an operator has forced the breaker open; ",
+                     breaker.by_operator ? release : "change `mode` in the failure policy file to release it")};
   }
   if (breaker.now.state != State::kOpen || breaker.now.trial_in_ms == 0) return {};
-  return {kBreakerOpen, absl::StrCat("no order is sent there for another ", breaker.now.trial_in_ms,
+  return {kBreakerOpen, absl::StrCat("the breaker is open for another ", breaker.now.trial_in_ms,
                                      " ms: too many calls failed or were slow")};
 }
 
@@ -114,7 +115,7 @@ base::Trouble spared_reason(const rpc::Client& service) {
   for (const rpc::BreakerReport& breaker : service.breakers()) {
     if (breaker.work != resilience::Work::kCheckout) continue;
     trouble = spared_reason(breaker);
-    if (trouble.none()) break;  // one that is asked is enough
+    if (trouble.none()) break;  // One usable peer is enough.
   }
   return trouble;
 }
@@ -132,13 +133,14 @@ base::Trouble switched_off_remark(const resilience::PolicyInForce& policies) {
   const std::vector<std::string> names = switched_off(policies);
   if (names.empty()) return {};
   return {kSwitchedOff,
-          absl::StrCat("a person has forced open ", absl::StrJoin(names, ", "),
-                       "; './bookstore breakers' and Breakers at the console say how that ends")};
+          absl::StrCat("an operator has forced open ", absl::StrJoin(names, ", "),
+                       "; see './bookstore breakers' or Breakers in the console to release")};
 }
 
 namespace {
 
-// An election is over sooner, and no order is refused for it.
+// Grace period before a missing leader is reported. An election finishes sooner and causes no order
+// to be rejected.
 constexpr base::DurationMs kElectionMs = 3'000;
 
 base::Trouble missing_leader(const executor_client::Client& executor,
@@ -155,10 +157,10 @@ base::Trouble missing_leader(const executor_client::Client& executor,
   for (const executor_client::MemberStatus& member : members) {
     if (member.status.ok() && !member.status->leader_address().empty())
       return {kNoAnswer, absl::StrCat("member ", member.status->leader_id(),
-                                      " leads and does not answer here (",
+                                      " is the leader but does not respond to this process (",
                                       member.status->leader_address(), ")")};
   }
-  return {base::Trouble::kFailing, "no member that answers leads"};
+  return {base::Trouble::kFailing, "no reachable member is the leader"};
 }
 
 }  // namespace

@@ -18,31 +18,33 @@
 
 namespace bookstore::orchestrator {
 
-// Codes of the troubles with another service.
-inline constexpr std::string_view kUnreachable = "unreachable";   // nobody listens there
-inline constexpr std::string_view kNoAnswer = "no_answer";        // it hangs
-inline constexpr std::string_view kBreakerOpen = "breaker_open";  // ends by itself
-inline constexpr std::string_view kSwitchedOff = "switched_off";  // ends when a person says so
+// Health issue codes for dependencies, as reported by /readyz.
+inline constexpr std::string_view kUnreachable = "unreachable";  // The connection failed.
+inline constexpr std::string_view kNoAnswer = "unresponsive";  // The call timed out.
+inline constexpr std::string_view kBreakerOpen = "breaker_open";  // Recovers automatically.
+inline constexpr std::string_view kSwitchedOff = "forced_open";  // Lasts until an operator ends it.
 
-// Asks every service that a checkout needs for its health, once a second on a thread of its own,
-// so that /readyz can say at once which one is missing and why.
+// Checks the health of the services that a checkout depends on, once per second on its own thread,
+// so that /readyz can report without blocking which one is unavailable and why.
 class Dependencies {
  public:
   struct Service {
     std::string name;
-    std::vector<std::string> addresses;  // one that serves is enough
-    bool required = true;                // without it no order can be accepted
-    // Why one that serves can do no work all the same; none: it can. May be null.
+    std::vector<std::string> addresses;  // One healthy address is enough.
+    bool required = true;  // If true, no order can be accepted without the service.
+    // Additional check, run when an address is healthy. Returns why the service still cannot be
+    // used, or no issue. May be null.
     std::function<base::Trouble(base::Deadline)> reason = nullptr;
-    // Of several addresses each is shown, too: "fraud-1", "fraud-2". Nothing needs a single one.
+    // With several addresses, also reports each as an optional check: "fraud-1", "fraud-2".
     bool show_each = false;
-    // Where the failure policy says whether it is required. May be null.
+    // Overrides `required` where the failure policy decides it. May be null.
     std::function<bool()> required_now = nullptr;
   };
   static constexpr base::DurationMs kIntervalMs = 1'000;
   static constexpr base::DurationMs kTimeoutMs = 300;
 
-  // Reports to `readiness`, which outlives this; so does `clock`.
+  // Registers the checks with `readiness` and starts probing. `readiness` and `clock` must outlive
+  // this object.
   Dependencies(std::vector<Service> services, process::Readiness& readiness,
                const base::Clock& clock);
   Dependencies(const Dependencies&) = delete;
@@ -56,18 +58,22 @@ class Dependencies {
   base::PeriodicTask task_;
 };
 
-// Why orders are not even sent to this service now, for whom it may look well: our breaker is open.
-// None: they are, or the next one is the trial that may close it.
+// Returns an issue if this process's circuit breaker rejects calls to the service, which may itself
+// be healthy. Returns no issue if calls pass or the next call is the half-open probe. The overload
+// for a client returns an issue only if the checkout breakers of all its peers reject calls.
 base::Trouble spared_reason(const rpc::BreakerReport& breaker);
 base::Trouble spared_reason(const rpc::Client& service);
 
-// "inventory/execution": the breakers that a person has forced open, by the file or by hand.
+// Returns the breakers forced open by the policy file or an override, such as
+// "inventory/execution".
 std::vector<std::string> switched_off(const resilience::PolicyInForce& policies);
-// Of those, lest one be forgotten. None: there are none.
+// Returns a warning that lists those breakers so that none is forgotten, or no issue if there are
+// none.
 base::Trouble switched_off_remark(const resilience::PolicyInForce& policies);
 
-// What the executor's leader says against taking an order now, or why no order is sent to it. Who
-// it is goes to `leaders`.
+// Returns why the executor cannot accept an order now: there is no reachable leader, the leader is
+// not ready, or its breaker is open. Records the current leader in `leaders`. Blocks until
+// `deadline` at most.
 base::Trouble executor_reason(executor_client::Client& executor, LeaderLog& leaders,
                               base::Deadline deadline);
 

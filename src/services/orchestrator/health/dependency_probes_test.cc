@@ -15,7 +15,7 @@ namespace {
 using resilience::FailurePolicy;
 using ::testing::HasSubstr;
 
-// Waits until `reached`, at most ten seconds.
+// Waits up to ten seconds for `reached` to return true.
 template <class Condition>
 bool eventually(const base::Clock& clock, Condition reached) {
   const auto deadline = base::Deadline::after(clock, 10'000);
@@ -26,7 +26,7 @@ bool eventually(const base::Clock& clock, Condition reached) {
   return false;
 }
 
-TEST(Dependencies, AServiceIsReadyWhileOneOfItsAddressesServes) {
+TEST(DependencyProbes, ReadyWhileOneAddressIsHealthy) {
   base::SystemClock clock;
   executor_client::FakeExecutor executor;
   const std::string address = executor.start(clock);
@@ -43,12 +43,12 @@ TEST(Dependencies, AServiceIsReadyWhileOneOfItsAddressesServes) {
   executor.server->set_serving(false);
   EXPECT_TRUE(eventually(clock, [&] { return !readiness.report().ready; }));
   EXPECT_THAT(readiness.report().checks.at(0).trouble.reason,
-              HasSubstr(address + " says that it does not serve"));
+              HasSubstr(address + " reports NOT_SERVING"));
   executor.server->set_serving(true);
   EXPECT_TRUE(eventually(clock, [&] { return readiness.report().ready; }));
 }
 
-TEST(Dependencies, OfSeveralInstancesEachIsShownAndNoSingleOneIsNeeded) {
+TEST(DependencyProbes, ReportsEachInstanceAsOptional) {
   base::SystemClock clock;
   executor_client::FakeExecutor fraud;
   process::Readiness readiness;
@@ -67,8 +67,8 @@ TEST(Dependencies, OfSeveralInstancesEachIsShownAndNoSingleOneIsNeeded) {
   EXPECT_EQ(checks[2].trouble.reason, "");
 }
 
-// The services are well, and yet each order would be refused: /readyz must not say ready.
-TEST(Dependencies, AServiceThatNoOrderIsSentToIsNotReady) {
+// The services are healthy, but every order would be rejected, so /readyz must report not ready.
+TEST(DependencyProbes, ForcedOpenBreakerMakesProcessNotReady) {
   using resilience::Work;
   const base::SystemClock clock;
   Platform platform(kNoDatabase, clock);
@@ -92,7 +92,7 @@ TEST(Dependencies, AServiceThatNoOrderIsSentToIsNotReady) {
   }
 }
 
-TEST(Dependencies, WhatTheFileOrAnOperatorHasSwitchedOffIsNamed) {
+TEST(DependencyProbes, WarningListsBreakersForcedOpenByFileOrOverride) {
   using resilience::Work;
   constexpr auto kOff = resilience::PolicyInForce::Mode::kForcedOpen;
   FailurePolicy file;
@@ -106,7 +106,7 @@ TEST(Dependencies, WhatTheFileOrAnOperatorHasSwitchedOffIsNamed) {
               HasSubstr("executor/background, inventory/execution"));
 }
 
-TEST(Dependencies, ALeaderThatCannotBeReachedFromHereIsNamedOnceNoElectionTakesSoLong) {
+TEST(DependencyProbes, ReportsUnreachableLeaderAfterElectionGracePeriod) {
   base::FakeClock clock;
   base::SystemRandom random;
   executor_client::FakeExecutor follower;
@@ -125,12 +125,13 @@ TEST(Dependencies, ALeaderThatCannotBeReachedFromHereIsNamedOnceNoElectionTakesS
   };
   EXPECT_EQ(trouble().reason, "");
   clock.advance(5'000);
-  EXPECT_EQ(trouble().reason, "member 1 leads and does not answer here (127.0.0.1:1)");
+  EXPECT_EQ(trouble().reason, "member 1 is the leader but does not respond to this process (127.0.0.1:1)");
   EXPECT_EQ(trouble().code, kNoAnswer);
 }
 
-// Who waits until the shop is ready would wait for ever: only the next order can close it.
-TEST(Dependencies, ABreakerWhoseTrialIsDueIsNoReason) {
+// Only the next order can close the breaker, so a client that waits for readiness before ordering
+// would wait forever.
+TEST(DependencyProbes, OpenBreakerWithProbeDueIsNotAnIssue) {
   rpc::BreakerReport breaker{.peer = "payment"};
   breaker.now.state = resilience::CircuitBreaker::State::kOpen;
   breaker.now.trial_in_ms = 1'200;
@@ -140,7 +141,7 @@ TEST(Dependencies, ABreakerWhoseTrialIsDueIsNoReason) {
   EXPECT_EQ(spared_reason(breaker).reason, "");
 }
 
-TEST(Dependencies, FraudDetectionIsRequiredWhereThePolicySellsNothingWithoutIt) {
+TEST(DependencyProbes, FraudIsRequiredIfPolicyRejectsOrdersWithoutIt) {
   const base::SystemClock clock;
   Platform platform(kNoDatabase, clock);
   Options options = Platform::options(platform.services, kNoDatabase, "");

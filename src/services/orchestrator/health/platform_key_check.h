@@ -6,9 +6,10 @@
 
 namespace bookstore::orchestrator {
 
-// FailedPrecondition when the database belongs to a platform with another key: keys, fingerprints
-// and customers would not be found again. The first process of a platform leaves its key's check
-// value there. Waits for the database for ten seconds.
+// Verifies at startup that the database was created with `platform_key`. The first process stores
+// the key's check value. Returns FailedPrecondition on a mismatch, because idempotency keys,
+// fingerprints and customers derived from another key would not be found. Returns the database
+// error if the query does not succeed within ten seconds.
 absl::Status check_platform_key(postgres::Pool& pool, const crypto::Secret& platform_key);
 
 }  // namespace bookstore::orchestrator

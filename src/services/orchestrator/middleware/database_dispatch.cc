@@ -10,7 +10,7 @@ namespace bookstore::orchestrator {
 
 namespace {
 
-// Who looks at an order waits for it as a shopper does.
+// Order reads count as checkout traffic, because a shopper is waiting for the outcome.
 resilience::Work work_of(std::string_view path) {
   if (path.starts_with("/admin")) return resilience::Work::kBackground;
   if (path.starts_with("/v1/orders") || path.starts_with("/v1/checkout"))

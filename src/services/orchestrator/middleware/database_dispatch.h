@@ -9,11 +9,12 @@
 
 namespace bookstore::orchestrator {
 
-// Runs `work` on a database thread, or answers at once that there is none free. False then.
+// Submits `task` to a database thread, subject to the adaptive limit of the request's traffic
+// class. If the task is shed, responds with 503 `overloaded` and returns false. Thread-safe.
 bool on_database(const Shop& shop, const std::shared_ptr<http::Exchange>& exchange,
                  std::function<void()> work);
 
-// 503, and a line in the log that says why.
+// Responds with 503 `database_unavailable` and logs `status` (rate-limited).
 void refuse_read(http::Exchange& exchange, const absl::Status& status);
 
 }  // namespace bookstore::orchestrator

@@ -10,14 +10,15 @@
 namespace bookstore::orchestrator {
 namespace {
 
-// Adds to `codes` those of `more` that it lacks.
+// Appends the entries of `more` that `codes` does not contain yet.
 void merge_codes(json::Array& codes, const json::Array& more) {
   for (const json::Value& code : more) {
     if (std::find(codes.begin(), codes.end(), code) == codes.end()) codes.push_back(code);
   }
 }
 
-// What any route may answer, because the listener and the router answer it by themselves.
+// Adds to `operation` the responses and headers that the server and router can produce for any
+// route.
 void weave(json::Object& operation, const json::Object& common) {
   json::Object& responses = operation.at("responses").as_object();
   for (const auto& [status, response] : common.at("responses").as_object()) {
@@ -28,7 +29,7 @@ void weave(json::Object& operation, const json::Object& common) {
     json::Object& own = responses.at(status).as_object();
     if (!own.contains("x-problem-codes")) own["x-problem-codes"].emplace_array();
     merge_codes(own.at("x-problem-codes").as_array(), response.at("x-problem-codes").as_array());
-    json::Value& content = own["content"];  // a route's own answer may have another type
+    json::Value& content = own["content"];  // The route's own response may have another media type.
     if (!content.is_object()) content.emplace_object();
     for (const auto& [type, form] : response.at("content").as_object()) {
       if (!content.as_object().contains(type)) content.as_object()[type] = form;

@@ -7,13 +7,14 @@
 
 namespace bookstore::orchestrator {
 
-// openapi.json of this folder, as it was compiled in: what each route says by itself, and under
-// "x-every-route" what the listener and the router say for all of them.
+// Returns the compiled-in text of openapi.json. The responses and headers that the server and
+// router add to every route appear once, under "x-every-route".
 std::string_view openapi_document();
-// The whole description, OpenAPI 3.1: every route with those answers and headers, too.
+// Returns the complete OpenAPI 3.1 document, with "x-every-route" merged into every operation.
+// Thread-safe.
 const json::Value& openapi();
 
-// GET /openapi.json.
+// Registers GET /openapi.json.
 void add_openapi_route(http::Router& router);
 
 }  // namespace bookstore::orchestrator

@@ -64,7 +64,7 @@ class RoutesTest : public ::testing::Test {
   const http::Router& router_ = platform_.router;
 };
 
-TEST_F(RoutesTest, TheDocumentDescribesExactlyTheServedRoutes) {
+TEST_F(RoutesTest, DocumentListsExactlyTheServedRoutes) {
   std::set<std::string> served, described;
   for (const http::Route& route : router_.routes()) {
     std::string method = route.method;
@@ -75,20 +75,20 @@ TEST_F(RoutesTest, TheDocumentDescribesExactlyTheServedRoutes) {
   EXPECT_THAT(described, ContainerEq(served));
 }
 
-TEST_F(RoutesTest, TheDocumentIsServed) {
+TEST_F(RoutesTest, ServesDocument) {
   const auto response = serve(router_, {.method = "GET", .path = "/openapi.json"})->answer();
   EXPECT_EQ(response.status, 200);
   EXPECT_EQ(*json::parse(response.body, {.bytes_max = 1 << 20, .depth_max = 32}), document());
 }
 
-TEST_F(RoutesTest, WithoutATokenThereIsNothingForOperators) {
+TEST_F(RoutesTest, NoAdminRoutesWithoutAdminToken) {
   const Platform platform(kNoDatabase, clock_, Platform::Operators::kNone);
   for (const http::Route& route : platform.router.routes()) {
     EXPECT_FALSE(route.pattern.starts_with("/admin")) << route.pattern;
   }
 }
 
-TEST_F(RoutesTest, AParameterThatIsNotDescribedIsRefusedByItsName) {
+TEST_F(RoutesTest, RejectsUndocumentedQueryParameter) {
   const auto get = [&](const std::string& path, const std::string& parameter) {
     http::Request request{.method = "GET", .path = path};
     request.query = {{parameter, "1"}};
@@ -98,21 +98,21 @@ TEST_F(RoutesTest, AParameterThatIsNotDescribedIsRefusedByItsName) {
   EXPECT_EQ(refused.status, 400);
   EXPECT_THAT(refused.body, ::testing::HasSubstr("\"pointer\":\"query:per_page\""));
   EXPECT_THAT(refused.body,
-              ::testing::HasSubstr("There is no parameter per_page here. There are: q,"));
+              ::testing::HasSubstr("Unknown parameter per_page. Valid parameters: q,"));
   for (const char* path : {"/v1/books/b1", "/v1/books/b1/similar", "/v1/orders/x", "/openapi.json"})
     EXPECT_EQ(get(path, "per_page").status, 400) << path;
   EXPECT_EQ(get("/v1/books", "\xff\"").status, 400);
-  EXPECT_EQ(get("/healthz", "now").status, 200) << "probes add what they like";
+  EXPECT_EQ(get("/healthz", "now").status, 200) << "health probes may add any parameter";
 }
 
-TEST_F(RoutesTest, TheDocumentIsSentOnce) {
+TEST_F(RoutesTest, DocumentWithMatchingEtagReturns304) {
   const auto first = serve(router_, {.method = "GET", .path = "/openapi.json"})->answer();
   http::Request again{.method = "GET", .path = "/openapi.json"};
   again.headers.add("If-None-Match", std::string(first.headers.get("ETag")));
   EXPECT_EQ(serve(router_, std::move(again))->answer().status, 304);
 }
 
-TEST(OpenApi, EveryOperationSaysWhatTheDoorMayAnswerForIt) {
+TEST(OpenApi, EveryOperationListsCommonServerResponses) {
   EXPECT_FALSE(document().as_object().contains("x-every-route"));
   visit_operations([&](const std::string& where, const json::Value& operation) {
     std::set<std::string> codes;
@@ -128,7 +128,7 @@ TEST(OpenApi, EveryOperationSaysWhatTheDoorMayAnswerForIt) {
   });
 }
 
-TEST(OpenApi, EveryReferenceLeadsSomewhere) {
+TEST(OpenApi, EveryReferenceResolves) {
   int references = 0;
   visit_all(document(), [&](const json::Value& value) {
     if (!value.is_object() || !value.get_object().contains("$ref")) return;
@@ -141,7 +141,7 @@ TEST(OpenApi, EveryReferenceLeadsSomewhere) {
   EXPECT_GT(references, 50);
 }
 
-TEST(OpenApi, EveryOperationHasANameWordsAndItsPathParameters) {
+TEST(OpenApi, EveryOperationHasIdDescriptionAndPathParameters) {
   std::set<std::string> names;
   visit_operations([&](const std::string& where, const json::Value& operation) {
     EXPECT_TRUE(names.emplace(operation.at("operationId").as_string()).second) << where;
@@ -161,7 +161,7 @@ TEST(OpenApi, EveryOperationHasANameWordsAndItsPathParameters) {
   });
 }
 
-TEST(OpenApi, EveryProblemCodeIsDescribedWithItsStatus) {
+TEST(OpenApi, EveryProblemCodeIsDocumentedWithItsStatus) {
   std::set<std::string> ours(std::begin(http::kServerProblemCodes),
                              std::end(http::kServerProblemCodes));
   std::map<std::string, int> statuses;
@@ -170,7 +170,7 @@ TEST(OpenApi, EveryProblemCodeIsDescribedWithItsStatus) {
   for (const auto& [code, status] : statuses) ours.insert(code);
   EXPECT_THAT(texts(schema("Problem").at("properties").at("code").at("enum")), ContainerEq(ours));
 
-  std::set<std::string> described = {"no_such_route"};  // belongs to no operation
+  std::set<std::string> described = {"no_such_route"};  // Belongs to no operation.
   visit_operations([&](const std::string& where, const json::Value& operation) {
     for (const auto& response : operation.at("responses").as_object()) {
       if (!response.value().as_object().contains("x-problem-codes")) continue;
@@ -186,14 +186,14 @@ TEST(OpenApi, EveryProblemCodeIsDescribedWithItsStatus) {
   EXPECT_THAT(described, ContainerEq(ours));
 }
 
-TEST(OpenApi, TheStatesAreThoseOfTheTable) {
+TEST(OpenApi, OrderStatesMatchCode) {
   std::set<std::string> states;
   for (const orders::State state : orders::kStates) states.emplace(orders::to_text(state));
   EXPECT_THAT(texts(schema("Order").at("properties").at("status").at("enum")), ContainerEq(states));
   EXPECT_THAT(texts(schema("OrderState").at("enum")), ContainerEq(states));
 }
 
-TEST(OpenApi, AnOrderHasTheDescribedFields) {
+TEST(OpenApi, OrderMatchesSchema) {
   orders::Order order;
   order.id = {"ord_01J0000000000000000000000A"};
   order.reason = "x";
@@ -212,22 +212,22 @@ TEST(OpenApi, AnOrderHasTheDescribedFields) {
               ContainerEq(keys(properties.at("lines").at("items").at("properties"))));
 }
 
-TEST(OpenApi, WhatOperatorsSeeHasTheDescribedFields) {
-  const json::Object shown = operator_json({}, absl::UnavailableError("away"));
+TEST(OpenApi, AdminOrderMatchesSchema) {
+  const json::Object shown = operator_json({}, absl::UnavailableError("unavailable"));
   EXPECT_THAT(keys(shown.at("operator")),
               ContainerEq(keys(schema("OperatorView").at("properties"))));
   EXPECT_THAT(keys(listed_json({})), ContainerEq(keys(schema("ListedOrder").at("properties"))));
 }
 
-TEST(OpenApi, TheClusterHasTheDescribedFields) {
+TEST(OpenApi, ClusterMatchesSchema) {
   const json::Object cluster = executor_client::to_json(
-      executor_client::report_group({{.address = "a", .status = absl::UnavailableError("away")}}));
+      executor_client::report_group({{.address = "a", .status = absl::UnavailableError("unavailable")}}));
   EXPECT_THAT(keys(cluster), ContainerEq(keys(schema("Cluster").at("properties"))));
   EXPECT_THAT(keys(cluster.at("members").at(0)),
               ContainerEq(keys(schema("ClusterMember").at("properties"))));
 }
 
-TEST(OpenApi, EveryParameterOfAListOfBooksIsRead) {
+TEST(OpenApi, EveryDocumentedBookListParameterIsParsed) {
   const json::Value& operation = document().at("paths").at("/v1/books").at("get");
   for (const json::Value& parameter : operation.at("parameters").as_array()) {
     if (!parameter.as_object().contains("name")) continue;
@@ -238,7 +238,7 @@ TEST(OpenApi, EveryParameterOfAListOfBooksIsRead) {
   }
 }
 
-TEST(OpenApi, ABookAndASuggestionHaveTheDescribedFields) {
+TEST(OpenApi, BookAndSuggestionMatchSchemas) {
   catalogue::Book book;
   book.isbn13 = "9780000000002";
   book.year = 1965;

@@ -6,25 +6,25 @@ namespace bookstore::orchestrator {
 namespace {
 
 constexpr checkout::ProblemKind kKinds[] = {
-    {"malformed_json", 400, "The body is not usable JSON", false, 0},
+    {"malformed_json", 400, "The body is not valid JSON", false, 0},
     {"invalid_parameter", 400, "A parameter is not valid", false, 0},
     {"unsupported_media_type", 415, "The body must be application/json", false, 0},
     {"no_such_order", 404, "There is no such order", false, 0},
     {"no_such_book", 404, "There is no such book", false, 0},
     {"no_such_breaker", 404, "There is no such circuit breaker", false, 0},
     {"no_such_cover", 404, "There is no such cover", false, 0},
-    {"customer_token_missing", 401, "The customer token of a checkout is needed", false, 0},
-    {"customer_token_invalid", 401, "The customer token is not valid (any more)", false, 0},
-    {"not_your_order", 403, "The order is another customer's", false, 0},
+    {"customer_token_missing", 401, "A customer token from a checkout is required", false, 0},
+    {"customer_token_invalid", 401, "The customer token is invalid or has expired", false, 0},
+    {"not_your_order", 403, "The order belongs to another customer", false, 0},
     {"too_late_to_cancel", 409, "The order cannot be canceled any more", false, 0},
-    {"token_missing", 401, "An operator's token is needed", false, 0},
-    {"token_wrong", 403, "The token is not the operators' one", false, 0},
-    {"console_header_missing", 403, "A change with a cookie needs the header Bookstore-Console",
+    {"token_missing", 401, "The admin token is required", false, 0},
+    {"token_wrong", 403, "The admin token is incorrect", false, 0},
+    {"console_header_missing", 403, "Cookie-authenticated changes require the Bookstore-Console header",
      false, 0},
-    {"not_for_breaking", 403, "This platform was not started to be broken", false, 0},
-    {"not_in_review", 409, "The order is not in review (any more)", false, 0},
-    {"revision_mismatch", 412, "The order has changed meanwhile", false, 0},
-    {"action_refused", 409, "The order is not in a state for this", false, 0},
+    {"not_for_breaking", 403, "Fault injection is disabled on this platform", false, 0},
+    {"not_in_review", 409, "The order is not in review", false, 0},
+    {"revision_mismatch", 412, "The order has changed since it was read", false, 0},
+    {"action_refused", 409, "The action is not allowed in the current state", false, 0},
 };
 
 const checkout::ProblemKind& kind_of(std::string_view code) {

@@ -11,14 +11,16 @@
 
 namespace bookstore::orchestrator {
 
-// The problems of the routes themselves; those of a checkout are in checkout/api/problems.h.
+// Returns the problem types that the routes define. Those of a checkout are in
+// checkout/api/problems.h.
 std::span<const checkout::ProblemKind> route_problems();
 
-// The problem `code` of either table as a response, the request's trace id in it.
+// Returns the problem details response for `code`, including the request's trace id. `code` must be
+// a route problem or a checkout problem.
 http::Response refusal(const http::Exchange& exchange, std::string_view code,
                        std::string detail = "", std::vector<http::ProblemError> errors = {});
 
-// Answers with the problem `code` of either table, the request's trace id in it.
+// Responds with error_response().
 void refuse(http::Exchange& exchange, std::string_view code, std::string detail = "",
             std::vector<http::ProblemError> errors = {});
 

@@ -13,7 +13,8 @@
 namespace bookstore::orchestrator {
 namespace {
 
-// Nothing for a route that does not say it refuses any: what probes add to theirs does no harm.
+// Returns the documented query parameters of a GET route, or nullopt if the route does not document
+// `invalid_parameter`. Health probes, for example, may add harmless parameters.
 std::optional<std::vector<std::string>> described_parameters(const std::string& pattern) {
   const json::Object& operation = openapi().at("paths").at(pattern).at("get").as_object();
   const json::Array& refusals =
@@ -25,7 +26,7 @@ std::optional<std::vector<std::string>> described_parameters(const std::string& 
   if (parameters == nullptr) return names;
   for (const json::Value& parameter : parameters->as_array()) {
     const json::Object& fields = parameter.as_object();
-    if (!fields.contains("in")) continue;  // a reference: headers that many routes have
+    if (!fields.contains("in")) continue;  // A $ref, used only for shared headers.
     if (fields.at("in") == "query") names.emplace_back(fields.at("name").as_string());
   }
   return names;
@@ -50,7 +51,7 @@ void refuse_unknown_parameters(http::Router& router) {
         if (std::find(known.begin(), known.end(), name) != known.end()) continue;
         const std::string shown = name.size() <= 40 && catalogue::printable(name) ? name : "?";
         return refuse(*exchange, "invalid_parameter",
-                      "There is no parameter " + shown + " here. There are: " + join(known) + ".",
+                      "Unknown parameter " + shown + ". Valid parameters: " + join(known) + ".",
                       {{"query:" + shown, "unknown", "There is no such parameter."}});
       }
       handler(exchange);

@@ -4,9 +4,9 @@
 
 namespace bookstore::orchestrator {
 
-// From now on the GET routes added so far refuse a query parameter that /openapi.json does not
-// describe for them, where it says that they refuse any (400 `invalid_parameter`, with the names
-// that there are). A misspelt filter that is quietly left out looks as if every book passed it.
+// Wraps the GET routes registered so far to reject query parameters that openapi.json does not list
+// for them, with 400 `invalid_parameter` and the valid names. Applies only to routes that document
+// that code. Without it, a misspelt filter would silently match every book.
 void refuse_unknown_parameters(http::Router& router);
 
 }  // namespace bookstore::orchestrator

@@ -22,7 +22,7 @@ bool equal_ignoring_case(std::string_view a, std::string_view b) {
                     [](char x, char y) { return (x | 0x20) == (y | 0x20); });
 }
 
-// The next element of a comma-separated list; takes it off `list`.
+// Removes the first element from a comma-separated list and returns it.
 std::string_view next_element(std::string_view& list) {
   const size_t comma = std::min(list.find(','), list.size());
   const std::string_view element = trim(list.substr(0, comma));
@@ -35,7 +35,7 @@ std::string_view next_element(std::string_view& list) {
 bool names_etag(std::string_view if_none_match, std::string_view etag) {
   if (trim(if_none_match) == "*") return true;
   while (!if_none_match.empty()) {
-    // None of our tags holds a comma, so splitting at commas cannot make one of them up.
+    // Our tags contain no commas, so splitting at commas cannot produce a false match.
     if (opaque(next_element(if_none_match)) == opaque(etag)) return true;
   }
   return false;
@@ -82,7 +82,7 @@ http::Response conditional(const http::Request& request, std::string etag,
                            http::Response response) {
   if (names_etag(request.header("If-None-Match"), etag)) response = {.status = 304};
   response.headers.set("ETag", std::move(etag));
-  response.headers.set("Cache-Control", "no-cache");  // keep it, but ask each time
+  response.headers.set("Cache-Control", "no-cache");  // Cache, but always revalidate.
   return response;
 }
 

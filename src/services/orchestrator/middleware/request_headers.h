@@ -9,22 +9,26 @@
 
 namespace bookstore::orchestrator {
 
-// True when `if_none_match` (RFC 9110, 13.1.2: a list of entity tags, or *) names `etag`. Weak
-// comparison, as that header wants it.
+// Returns true if `if_none_match`, a list of entity tags or *, matches `etag` by weak comparison
+// (RFC 9110, 13.1.2).
 bool names_etag(std::string_view if_none_match, std::string_view etag);
 
-// Of `Prefer: wait=N` (RFC 7240) in seconds, at most 30; empty when there is none that can be
-// read: a preference is never an error.
+// Maximum duration of a long poll.
 inline constexpr base::DurationMs kWaitMaxMs = 30'000;
+// Returns the duration of `Prefer: wait=<seconds>` (RFC 7240) in milliseconds, capped at
+// kWaitMaxMs. Returns nullopt if it is absent or malformed; a preference never causes an error.
 std::optional<base::DurationMs> preferred_wait_ms(const http::Headers& headers);
 
-// Content-Type is application/json in UTF-8 (RFC 8259 knows no other), and no Content-Encoding.
+// Returns true if Content-Type is application/json in UTF-8, the only charset of RFC 8259, and the
+// body has no Content-Encoding other than identity.
 bool is_json_body(const http::Request& request);
 
-// The whole of a query parameter as a number within [min, max].
+// Parses all of `text` as a decimal integer. Returns nullopt if it is malformed or outside [min,
+// max].
 std::optional<int64_t> parse_number(std::string_view text, int64_t min, int64_t max);
 
-// 304 with the tag when the client has it already, else the response with the tag.
+// Returns 304 if the request's If-None-Match matches `etag`, and `response` otherwise. Sets the
+// ETag and `Cache-Control: no-cache` on both.
 http::Response conditional(const http::Request& request, std::string etag, http::Response response);
 
 }  // namespace bookstore::orchestrator

@@ -5,7 +5,7 @@
 namespace bookstore::orchestrator {
 namespace {
 
-TEST(EntityTags, AreFoundInAListWeakOrStrong) {
+TEST(EntityTags, MatchesWeakAndStrongTagsInList) {
   EXPECT_TRUE(names_etag("\"7\"", "\"7\""));
   EXPECT_TRUE(names_etag("\"1\", W/\"7\" , \"9\"", "\"7\""));
   EXPECT_TRUE(names_etag(" * ", "\"7\""));
@@ -17,21 +17,21 @@ std::optional<base::DurationMs> wait_of(const std::string& prefer) {
   return preferred_wait_ms(http::Headers{{"prefer", prefer}});
 }
 
-TEST(PreferWait, IsReadAmongOtherPreferencesAndBounded) {
+TEST(PreferWait, ParsesAmongOtherPreferencesAndCapsValue) {
   EXPECT_EQ(wait_of("wait=20"), 20'000);
   EXPECT_EQ(wait_of("respond-async, Wait = 5"), 5'000);
   EXPECT_EQ(wait_of("wait=0"), 0);
   EXPECT_EQ(wait_of("wait=1000000"), kWaitMaxMs);
 }
 
-TEST(PreferWait, WhatCannotBeReadIsIgnored) {
+TEST(PreferWait, IgnoresMalformedValue) {
   for (const char* prefer : {"", "wait", "wait=", "wait=-1", "wait=soon", "waits=5", "wait=1.5"}) {
     EXPECT_EQ(wait_of(prefer), std::nullopt) << prefer;
   }
   EXPECT_EQ(preferred_wait_ms({}), std::nullopt);
 }
 
-TEST(MediaType, IsJsonInUtf8AsItIs) {
+TEST(MediaType, AcceptsOnlyUnencodedUtf8Json) {
   const auto is_json = [](const std::string& type, const std::string& encoding = "") {
     http::Request request{.headers = {{"Content-Type", type}}};
     if (!encoding.empty()) request.headers.add("Content-Encoding", encoding);
@@ -47,14 +47,14 @@ TEST(MediaType, IsJsonInUtf8AsItIs) {
   EXPECT_FALSE(is_json("application/json", "gzip"));
 }
 
-TEST(Number, IsWholeAndInRange) {
+TEST(Number, AcceptsOnlyIntegersInRange) {
   EXPECT_EQ(parse_number("100", 1, 100), 100);
   for (const char* text : {"", "0", "101", "5x", " 5", "+5", "99999999999999999999"}) {
     EXPECT_EQ(parse_number(text, 1, 100), std::nullopt) << text;
   }
 }
 
-TEST(Conditional, GivesTheResourceOnlyToAClientThatDoesNotHaveIt) {
+TEST(Conditional, Returns304OnlyForMatchingEtag) {
   http::Request request;
   const http::Response fresh = conditional(request, "\"7\"", http::text_response(200, "x"));
   EXPECT_EQ(fresh.status, 200);

@@ -20,8 +20,8 @@ constexpr size_t kRoutesMax = 1'000;
 constexpr size_t kFileBytesMax = 8 << 20;
 constexpr size_t kAllBytesMax = 64 << 20;
 
-// Scripts, styles and everything else come from here alone: text that somebody smuggles into a page
-// can run nothing and call nobody.
+// Allows only same-origin resources, so that injected markup cannot run scripts or contact other
+// hosts.
 constexpr char kPagePolicy[] =
     "default-src 'none'; script-src 'self'; style-src 'self'; font-src 'self'; connect-src 'self'; "
     "img-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
@@ -31,7 +31,7 @@ struct PageRoute {
 };
 
 struct PageList {
-  http::Headers headers;  // of all
+  http::Headers headers;  // Sent with every page.
   std::vector<PageRoute> routes;
 };
 
@@ -39,7 +39,8 @@ absl::Status wrong(const std::filesystem::path& folder, const std::string& what)
   return absl::InvalidArgumentError(absl::StrCat((folder / kRoutesFile).string(), ": ", what));
 }
 
-// Names of this folder and those below: letters, digits, "._-", never beginning with a dot.
+// Returns true for a relative path of letters, digits and "._-" in which no segment starts with a
+// dot or a hyphen.
 bool is_file_name(std::string_view name) {
   char before = '/';
   for (const char c : name) {
@@ -62,7 +63,7 @@ bool is_header_name(std::string_view name) {
   });
 }
 
-// The text of a member, or empty.
+// Returns the string member `name`, or an empty string if it is absent or not a string.
 std::string text_of(const json::Object& object, std::string_view name) {
   const json::Value* member = object.if_contains(name);
   return member != nullptr && member->is_string() ? std::string(member->get_string()) : "";
@@ -70,12 +71,12 @@ std::string text_of(const json::Object& object, std::string_view name) {
 
 absl::StatusOr<PageRoute> read_route(const std::filesystem::path& folder,
                                      const json::Value& value) {
-  if (!value.is_object()) return wrong(folder, "a route is no object");
+  if (!value.is_object()) return wrong(folder, "a route is not an object");
   const json::Object& object = value.get_object();
   PageRoute route{text_of(object, "path"), text_of(object, "file"), text_of(object, "content_type"),
                   text_of(object, "cache_control")};
-  if (!route.path.starts_with('/')) return wrong(folder, "a path that does not begin with /");
-  if (!is_file_name(route.file)) return wrong(folder, route.path + " has no usable file name");
+  if (!route.path.starts_with('/')) return wrong(folder, "a path does not start with /");
+  if (!is_file_name(route.file)) return wrong(folder, route.path + " has an invalid file name");
   if (!is_header_text(route.content_type))
     return wrong(folder, route.path + " has no content_type");
   if (!is_header_text(route.cache_control))
@@ -91,7 +92,7 @@ absl::StatusOr<http::Headers> read_headers(const std::filesystem::path& folder,
   for (const auto& member : given->get_object()) {
     const std::string value = text_of(given->get_object(), member.key());
     if (!is_header_name(member.key()) || !is_header_text(value))
-      return wrong(folder, "one of its headers cannot be sent");
+      return wrong(folder, "a header has an invalid name or value");
     headers.set(member.key(), value);
   }
   return headers;
@@ -104,7 +105,7 @@ absl::StatusOr<PageList> read_page_list(const std::filesystem::path& folder) {
   if (!parsed.ok()) return wrong(folder, base::str(parsed.status().message()));
   const json::Value* routes =
       parsed->is_object() ? parsed->get_object().if_contains("routes") : nullptr;
-  if (routes == nullptr || !routes->is_array()) return wrong(folder, "there is no list of routes");
+  if (routes == nullptr || !routes->is_array()) return wrong(folder, "the routes array is missing");
   if (routes->get_array().size() > kRoutesMax)
     return wrong(folder, absl::StrCat("more than ", kRoutesMax, " routes"));
   PageList list;
@@ -115,8 +116,8 @@ absl::StatusOr<PageList> read_page_list(const std::filesystem::path& folder) {
   return list;
 }
 
-// Whoever mistypes an address in a browser is shown the shop, which says so, or the console.
-// Programs ask for something else, or for a route of theirs.
+// Returns true for a browser navigation outside the API and asset paths. For an unknown path, it
+// gets the shop or console page, which shows "not found"; API clients get a JSON problem.
 bool is_reader(const http::Request& request) {
   const bool page = request.method == "GET" || request.method == "HEAD";
   return page && request.header("Accept").find("text/html") != std::string_view::npos &&
@@ -133,12 +134,12 @@ absl::Status add_pages(http::Router& router, const std::filesystem::path& folder
   for (const PageRoute& route : list.routes) {
     for (const http::Route& other : router.routes()) {
       if (other.method == "GET" && other.pattern == route.path)
-        return wrong(folder, route.path + " is served already");
+        return wrong(folder, route.path + " is already registered");
     }
     BOOKSTORE_ASSIGN_OR_RETURN(std::string bytes,
                                base::read_file(folder / route.file, kFileBytesMax));
     if (bytes.size() > bytes_left)
-      return wrong(folder, absl::StrCat("its files have more than ", kAllBytesMax >> 20, " MiB"));
+      return wrong(folder, absl::StrCat("the files exceed ", kAllBytesMax >> 20, " MiB"));
     bytes_left -= bytes.size();
     if (route.path == "/") shop.body = bytes;
     if (route.path == "/console") console.body = bytes;

@@ -7,17 +7,18 @@
 
 namespace bookstore::orchestrator {
 
-// Serves the built web pages. FOLDER/routes.json, which the build writes, says which there are:
+// Registers routes for the built web pages. The web build lists them in FOLDER/routes.json:
 //
 //   {"headers": {"Referrer-Policy": "same-origin"},
 //    "routes": [{"path": "/orders/{id}", "file": "shop/index.html",
 //                "content_type": "text/html; charset=utf-8", "cache_control": "no-cache"}, …]}
 //
-// Every file is read now and kept in memory, packed once. A request names a route and never a file,
-// so there is no path that leads out of the folder. `headers` are those of all; without another
-// Content-Security-Policy among them scripts, styles and everything else come from here alone. An
-// error is one sentence about what is wrong with the folder. After add_routes(): no page may take a
-// path of the API.
+// All files are read and compressed during this call and served from memory. Requests select a
+// route, never a file, so path traversal is impossible. `headers` apply to all pages; the default
+// Content-Security-Policy allows only same-origin resources.
+//
+// Returns an error if routes.json or a listed file is invalid or unreadable. Call it after
+// add_routes(), so that a page that conflicts with an API route is detected.
 absl::Status add_pages(http::Router& router, const std::filesystem::path& folder);
 
 }  // namespace bookstore::orchestrator

@@ -12,13 +12,13 @@ namespace {
 
 using ::testing::HasSubstr;
 
-class PagesTest : public ::testing::Test {
+class StaticFilesTest : public ::testing::Test {
  protected:
-  PagesTest() {
+  StaticFilesTest() {
     folder_ = std::filesystem::temp_directory_path() / ("pages-" + std::to_string(getpid()));
     std::filesystem::create_directories(folder_);
   }
-  ~PagesTest() override { std::filesystem::remove_all(folder_); }
+  ~StaticFilesTest() override { std::filesystem::remove_all(folder_); }
 
   void write(const std::string& name, const std::string& bytes) {
     std::ofstream(folder_ / name, std::ios::binary) << bytes;
@@ -27,7 +27,7 @@ class PagesTest : public ::testing::Test {
     write("routes.json",
           R"({"headers":{"Referrer-Policy":"same-origin"},"routes":[)" + routes + "]}");
   }
-  // A shop of one page, its script and a font.
+  // Writes a site with one page, one script and one font.
   void build() {
     write("order.html", "<!doctype html>");
     write("app-3f9a.js", script_);
@@ -46,7 +46,7 @@ class PagesTest : public ::testing::Test {
   http::Router router_;
 };
 
-TEST_F(PagesTest, APageIsAskedForEachTimeAndRunsOnlyWhatComesFromHere) {
+TEST_F(StaticFilesTest, PageIsRevalidatedAndHasSameOriginPolicy) {
   build();
   ASSERT_TRUE(add_pages(router_, folder_).ok());
   const http::Response page = get("/orders/ord_1");
@@ -64,10 +64,10 @@ TEST_F(PagesTest, APageIsAskedForEachTimeAndRunsOnlyWhatComesFromHere) {
   EXPECT_EQ(again.status, 304);
   EXPECT_EQ(again.body, "");
   EXPECT_EQ(again.headers.get("Content-Security-Policy"), policy)
-      << "a browser keeps the newer headers: a reloaded page still has its scripts";
+      << "a 304 must repeat the policy, because browsers update the cached headers";
 }
 
-TEST_F(PagesTest, AScriptIsPackedForWhoTakesItAndKeptForGood) {
+TEST_F(StaticFilesTest, ScriptIsGzippedOnRequestAndImmutable) {
   build();
   ASSERT_TRUE(add_pages(router_, folder_).ok());
   const http::Response packed = get("/app-3f9a.js", {{"Accept-Encoding", "br, gzip"}});
@@ -78,7 +78,7 @@ TEST_F(PagesTest, AScriptIsPackedForWhoTakesItAndKeptForGood) {
   EXPECT_FALSE(get("/serif.woff2", {{"Accept-Encoding", "gzip"}}).headers.has("Content-Encoding"));
 }
 
-TEST_F(PagesTest, OnlyWhatIsListedIsServed) {
+TEST_F(StaticFilesTest, ServesOnlyListedFiles) {
   build();
   write("secret.txt", "s");
   ASSERT_TRUE(add_pages(router_, folder_).ok());
@@ -86,7 +86,7 @@ TEST_F(PagesTest, OnlyWhatIsListedIsServed) {
     EXPECT_EQ(router_.match("GET", path).kind, http::Router::Match::Kind::kNotFound) << path;
 }
 
-TEST_F(PagesTest, AMistypedAddressIsAPageForReadersAndAProblemForPrograms) {
+TEST_F(StaticFilesTest, UnknownPathReturnsHtmlOnlyToBrowsers) {
   write("shop.html", "the shop");
   write("console.html", "the console");
   const std::string rest = R"("content_type":"text/html","cache_control":"no-cache"})";
@@ -105,7 +105,7 @@ TEST_F(PagesTest, AMistypedAddressIsAPageForReadersAndAProblemForPrograms) {
   EXPECT_FALSE(opened("/v1/nothing", "text/html").has_value());
 }
 
-TEST_F(PagesTest, AFolderThatIsNotRightIsRefusedWithItsReason) {
+TEST_F(StaticFilesTest, RejectsInvalidRoutesFile) {
   const auto refusal = [&](const std::string& routes) {
     write_routes(routes);
     http::Router router;
@@ -119,15 +119,15 @@ TEST_F(PagesTest, AFolderThatIsNotRightIsRefusedWithItsReason) {
   };
   write("a.html", "a");
   EXPECT_EQ(refusal(route("/", "a.html")), "");
-  EXPECT_THAT(refusal(route("/v1/books", "a.html")), HasSubstr("/v1/books is served already"));
+  EXPECT_THAT(refusal(route("/v1/books", "a.html")), HasSubstr("/v1/books is already registered"));
   EXPECT_THAT(refusal(route("/", "a.html") + "," + route("/", "a.html")),
-              HasSubstr("/ is served already"));
+              HasSubstr("/ is already registered"));
   for (const char* outside : {"../a.html", "/etc/passwd", "a/../../b", ".hidden", "", "a/"})
-    EXPECT_THAT(refusal(route("/", outside)), HasSubstr("no usable file name")) << outside;
+    EXPECT_THAT(refusal(route("/", outside)), HasSubstr("invalid file name")) << outside;
   EXPECT_THAT(refusal(route("/", "gone.html")), HasSubstr("gone.html"));
   EXPECT_THAT(refusal(route("/", "a.html", "")), HasSubstr("/ has no cache_control"));
   EXPECT_THAT(refusal(route("/", "a.html", "a\\r\\nSet-Cookie: b")), HasSubstr("cache_control"));
-  EXPECT_THAT(refusal("1"), HasSubstr("a route is no object"));
+  EXPECT_THAT(refusal("1"), HasSubstr("a route is not an object"));
   http::Router router;
   write("routes.json", R"({"headers":{"X\r":"y"},"routes":[]})");
   EXPECT_THAT(std::string(add_pages(router, folder_).message()), HasSubstr("headers"));

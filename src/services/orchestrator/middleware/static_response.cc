@@ -33,8 +33,8 @@ void FixedAnswer::give(http::Exchange& exchange) const {
   const bool packed = packed_ && http::wants_gzip(request.headers);
   http::Response response = conditional(request, etag_, packed ? *packed_ : plain_);
   response.headers.set("Cache-Control", cache_control_);
-  // A browser puts the headers of a 304 in place of those that it kept (RFC 9111, 3.2): without the
-  // page's own policy among them, that of the API would forbid the page its scripts.
+  // Browsers replace cached headers with those of a 304 (RFC 9111, 3.2). If the page's
+  // Content-Security-Policy were missing, the API's default policy would block its scripts.
   for (const auto& [name, value] : headers_) response.headers.set(name, value);
   exchange.respond(std::move(response));
 }

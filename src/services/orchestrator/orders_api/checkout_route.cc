@@ -49,7 +49,7 @@ void checkout_order(const Shop& shop, const std::shared_ptr<http::Exchange>& exc
                   std::move(respond));
 }
 
-// For a page that was closed before its answer came.
+// Looks up a purchase by idempotency key, for a page that was closed before the response arrived.
 void report_purchase(const Shop& shop, const std::shared_ptr<http::Exchange>& exchange) {
   on_database(shop, exchange, [&shop, exchange] {
     const http::Request& request = exchange->request();

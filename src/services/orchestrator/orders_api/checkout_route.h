@@ -5,8 +5,10 @@
 
 namespace bookstore::orchestrator {
 
-// POST /v1/checkout: judges media type and form of the body, hands the order to the runner, gives
-// the runner's answer. The body's bytes are overwritten before the order is run.
+// Registers the checkout routes:
+// - POST /v1/checkout validates the media type and body, passes the order to checkout::Runner and
+//   returns its response. The raw body contains card data and is wiped before the order runs.
+// - GET /v1/checkout returns the status of a purchase by its Idempotency-Key.
 void add_checkout_route(http::Router& router, const Shop& shop);
 
 }  // namespace bookstore::orchestrator

@@ -21,7 +21,7 @@ class CheckoutRouteTest : public ApiTest {
   uint64_t started() const { return platform_->backends.runner.counters().started; }
 };
 
-TEST_F(CheckoutRouteTest, WrongFieldsAre422WithPointersAndNothingIsRun) {
+TEST_F(CheckoutRouteTest, InvalidFieldsReturn422WithPointers) {
   const http::Response answer =
       post(R"({"items":[],"card":{"number":"4242424242424242x"},"price":1})", "application/json");
   EXPECT_EQ(answer.status, 422);
@@ -33,7 +33,7 @@ TEST_F(CheckoutRouteTest, WrongFieldsAre422WithPointersAndNothingIsRun) {
   EXPECT_EQ(started(), 0u);
 }
 
-TEST_F(CheckoutRouteTest, TheClientIsWhoATrustedProxySaysItIs) {
+TEST_F(CheckoutRouteTest, ClientAddressComesOnlyFromTrustedProxy) {
   std::string client;
   platform_->services.set([&](checkout::FakeServices::Answers& answers) {
     answers.fraud_init = [&](rpc::ServerCall&, const contracts::fraud::InitRequest& request) {
@@ -55,14 +55,14 @@ TEST_F(CheckoutRouteTest, TheClientIsWhoATrustedProxySaysItIs) {
   EXPECT_EQ(client_behind("192.0.2.1"), "192.0.2.1");
 }
 
-TEST_F(CheckoutRouteTest, WhatIsNotJsonIs400) {
+TEST_F(CheckoutRouteTest, MalformedJsonReturns400) {
   const http::Response answer = post(R"({"items":[],"items":[]})", "application/json");
   EXPECT_EQ(answer.status, 400);
   EXPECT_EQ(code(answer), "malformed_json");
   EXPECT_THAT(answer.body, HasSubstr("duplicate key at byte"));
 }
 
-TEST_F(CheckoutRouteTest, AnotherMediaTypeIs415) {
+TEST_F(CheckoutRouteTest, UnsupportedMediaTypeReturns415) {
   const std::string body = json::write(cart());
   for (const char* wrong : {"application/x-www-form-urlencoded", " ", "application/jsonx",
                             "application/json; charset=latin1"}) {

@@ -18,7 +18,7 @@ namespace {
 using ExchangePtr = std::shared_ptr<http::Exchange>;
 using executor_client::AdminResult;
 
-// --- My orders -----------------------------------------------------------------------------------
+// --- Order history ---
 
 json::Object money_json(const base::Money& money) {
   return {{"currency", money.currency}, {"minor", money.minor}};
@@ -53,7 +53,7 @@ json::Object customer_order_json(const orders::CustomerOrder& order) {
   return shown;
 }
 
-// Empty: a parameter is wrong, and that is answered.
+// Parses the query parameters. If one is invalid, responds with 400 and returns nullopt.
 std::optional<orders::CustomerQuery> read_customer_query(http::Exchange& exchange,
                                                          std::string customer_id) {
   orders::CustomerQuery query{.customer_id = std::move(customer_id), .after = ""};
@@ -72,9 +72,9 @@ void list_my_orders(const Shop& shop, const ExchangePtr& exchange, orders::Custo
       http::json_response(200, order_page(*std::move(found), page, customer_order_json)));
 }
 
-// --- Cancelling ----------------------------------------------------------------------------------
+// --- Cancellation ---
 
-// The order as it is by now: the executor is ahead of the row.
+// Reads the order again and responds with it, so that the response reflects the cancellation.
 void answer_canceled(const Shop& shop, const ExchangePtr& exchange, const base::OrderId& order_id,
                      base::Deadline deadline) {
   const auto order = shop.orders.read(order_id, deadline);
@@ -97,8 +97,8 @@ void cancel_in_review(const Shop& shop, const ExchangePtr& exchange,
                        if (absl::IsResourceExhausted(verdict.status()))
                          return refuse(*exchange, "overloaded");
                        if (!verdict.ok()) return refuse(*exchange, "outcome_unknown");
-                       // Approved a moment ago: it is on its way to the executor, who can be asked
-                       // soon.
+                       // The order has just been approved and is being submitted. A retry reaches
+                       // the executor.
                        if (*verdict != ReviewVerdict::kDecided)
                          return refuse(*exchange, "outcome_unknown");
                        on_database(shop, exchange, [&shop, exchange, order_id] {
@@ -114,7 +114,7 @@ void cancel_at_executor(const Shop& shop, const ExchangePtr& exchange,
   if (absl::IsUnavailable(result.status())) return refuse(*exchange, "no_leader");
   if (!result.ok()) return refuse(*exchange, "outcome_unknown");
   const auto state = checkout::state_of(result->state);
-  // Not there yet: whoever submits it is still at it.
+  // The submission is still in flight, so the executor does not have the order yet.
   if (result->kind == AdminResult::Kind::kUnknownOrder || !state)
     return refuse(*exchange, "outcome_unknown");
   if (*state != orders::State::kCanceled) return refuse(*exchange, "too_late_to_cancel");
@@ -134,7 +134,7 @@ void cancel(const Shop& shop, const ExchangePtr& exchange, const base::OrderId& 
   const auto order = shop.orders.read(order_id, deadline);
   if (!order.ok()) return refuse_read(*exchange, order.status());
   switch (order->state) {
-    case orders::State::kCanceled:  // the first answer may have been lost
+    case orders::State::kCanceled:  // A retry; the first response may have been lost.
       return answer_canceled(shop, exchange, order_id, deadline);
     case orders::State::kReceived:
       return refuse(*exchange, "outcome_unknown");

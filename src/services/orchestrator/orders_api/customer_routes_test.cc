@@ -12,7 +12,7 @@ using contracts::executor::AdminReply;
 using orders::State;
 using ::testing::HasSubstr;
 
-// Ada has bought something, and the executor has it.
+// Creates one accepted order for the customer Ada.
 class CustomerRoutesTest : public ApiTest {
  protected:
   void SetUp() override {
@@ -49,7 +49,7 @@ class CustomerRoutesTest : public ApiTest {
   std::atomic<int> asked_ = 0;
 };
 
-TEST_F(CustomerRoutesTest, AWaitingOrderIsCanceledAndARepeatHearsTheSame) {
+TEST_F(CustomerRoutesTest, CancelOfAcceptedOrderIsIdempotent) {
   for (int times = 0; times < 2; ++times) {
     const http::Response response = cancel();
     EXPECT_EQ(response.status, 200) << response.body;
@@ -58,7 +58,7 @@ TEST_F(CustomerRoutesTest, AWaitingOrderIsCanceledAndARepeatHearsTheSame) {
   EXPECT_EQ(asked_, 1);
 }
 
-TEST_F(CustomerRoutesTest, OnlyItsCustomerCancelsAnOrder) {
+TEST_F(CustomerRoutesTest, OnlyOwnerCanCancel) {
   const std::string bob = "Bearer " + token_of(checkout(cart()));
   EXPECT_EQ(cancel("", order_id_).status, 401);
   EXPECT_EQ(code(cancel(bob, order_id_)), "not_your_order");
@@ -67,24 +67,24 @@ TEST_F(CustomerRoutesTest, OnlyItsCustomerCancelsAnOrder) {
   EXPECT_EQ(asked_, 0);
 }
 
-TEST_F(CustomerRoutesTest, AnOrderThatHasBegunGoesOn) {
-  reply_.set_outcome(contracts::executor::ADMIN_OUTCOME_REFUSED);
+TEST_F(CustomerRoutesTest, ExecutingOrderCannotBeCanceled) {
+  reply_.set_outcome(contracts::executor::ADMIN_OUTCOME_REJECTED);
   reply_.set_state(contracts::executor::ORDER_STATE_EXECUTING);
   EXPECT_EQ(cancel().status, 409);
   EXPECT_EQ(asked_, 1);
   project(order_id_, State::kExecuting);
   EXPECT_EQ(code(cancel()), "too_late_to_cancel");
-  EXPECT_EQ(asked_, 1) << "the row says enough";
+  EXPECT_EQ(asked_, 1) << "the database state suffices; the executor is not called";
 }
 
-TEST_F(CustomerRoutesTest, WhatIsNotKnownYetMayBeAskedAgain) {
+TEST_F(CustomerRoutesTest, UnknownCancelOutcomeIsRetryable) {
   reply_.set_outcome(contracts::executor::ADMIN_OUTCOME_UNKNOWN_ORDER);
   EXPECT_THAT(cancel().body, HasSubstr("\"retryable\":true"));
-  answer([] { return absl::DeadlineExceededError("silence"); });
+  answer([] { return absl::DeadlineExceededError("timed out"); });
   EXPECT_EQ(code(cancel()), "outcome_unknown");
 }
 
-TEST_F(CustomerRoutesTest, AnOrderInReviewIsCanceledWithoutTheExecutor) {
+TEST_F(CustomerRoutesTest, OrderInReviewIsCanceledWithoutExecutor) {
   const std::string order_id = order_in_review();
   sql("UPDATE orders.orders SET customer_id = (SELECT customer_id FROM orders.orders WHERE "
       "order_id = '" +
@@ -94,7 +94,7 @@ TEST_F(CustomerRoutesTest, AnOrderInReviewIsCanceledWithoutTheExecutor) {
   EXPECT_EQ(asked_, 0);
 }
 
-TEST_F(CustomerRoutesTest, MyOrdersHaveTheirAddressesAndLeadOn) {
+TEST_F(CustomerRoutesTest, ListIncludesAddressesAndPaginates) {
   const std::string newer = id_of(checkout(cart(), "", ada_));
   const http::Response response = list("?limit=1");
   EXPECT_EQ(response.status, 200);
@@ -109,7 +109,7 @@ TEST_F(CustomerRoutesTest, MyOrdersHaveTheirAddressesAndLeadOn) {
   EXPECT_THAT(last.body, HasSubstr("\"next_cursor\":null"));
 }
 
-TEST_F(CustomerRoutesTest, MyOrdersNeedATokenAndParametersThatCanBe) {
+TEST_F(CustomerRoutesTest, ListRequiresTokenAndValidParameters) {
   EXPECT_EQ(get("/v1/customers/me/orders").status, 401);
   for (const char* wrong : {"?limit=0", "?limit=101", "?cursor=x"}) {
     EXPECT_EQ(list(wrong).status, 400) << wrong;

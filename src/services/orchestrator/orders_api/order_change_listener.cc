@@ -10,11 +10,12 @@ namespace {
 
 constexpr char kChannel[] = "order_moved";
 constexpr base::DurationMs kOpenMs = 5'000;
-// A dead connection without a word is noticed by then.
+// Timeout of one wait for a notification. Bounds the time to detect a dead connection.
 constexpr base::DurationMs kListenMs = 60'000;
 constexpr base::DurationMs kPauseMs = 1'000;
 
-// How providers refuse a card; sold out is nobody's fault.
+// Decline codes of the payment provider. Other failures, such as missing stock, do not indicate
+// fraud.
 constexpr std::array<std::string_view, 6> kCardReasons = {"card_declined", "expired_card",
                                                           "incorrect_cvc", "insufficient_funds",
                                                           "lost_card",     "stolen_card"};
@@ -28,7 +29,7 @@ bool card_was_refused(std::string_view reason) {
 MoveListener::MoveListener(std::string conninfo, OrderWaits& waits, checkout::Runner& runner,
                            const base::Clock& clock)
     : conninfo_(std::move(conninfo)), waits_(waits), runner_(runner), clock_(clock) {
-  task_.start({.thread_name = "order-moves"}, [this](std::stop_token stop) {
+  task_.start({.thread_name = "order-changes"}, [this](std::stop_token stop) {
     listen(stop).IgnoreError();  // postgres::Listener logs connection errors.
     return kPauseMs;
   });
@@ -48,7 +49,8 @@ absl::Status MoveListener::hear(postgres::Listener& listener) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto moved,
                              listener.wait(base::Deadline::after(clock_, kListenMs)));
   if (!moved) return absl::OkStatus();
-  // The order's id and, where the executor ended it, why.
+  // The payload is the order id, followed by a space and the reason if the executor ended the
+  // order.
   const std::string& news = moved->payload;
   const size_t id_length = std::min(news.find(' '), news.size());
   const std::string order_id = news.substr(0, id_length);

@@ -11,12 +11,15 @@
 
 namespace bookstore::orchestrator {
 
-// Hears from the database which orders moved, whoever moved them, and tells the requests that wait
-// for them; and of refused cards the runner, which has fraud learn of them. While the database is
-// away nobody hears: when it is back all who wait look again, and fraud knows a little less.
+// Listens for order state changes by any process (PostgreSQL LISTEN/NOTIFY) on its own thread, and
+// wakes the long-poll and SSE requests for those orders. Also passes card declines to the runner,
+// which reports them to fraud detection.
+//
+// Notifications are lost while the database is unavailable. After reconnecting, all subscriptions
+// read their order again; declines from the gap are never reported.
 class MoveListener {
  public:
-  // `waits`, `runner` and `clock` outlive this.
+  // `subscriptions`, `runner` and `clock` must outlive this object.
   MoveListener(std::string conninfo, OrderWaits& waits, checkout::Runner& runner,
                const base::Clock& clock);
   MoveListener(const MoveListener&) = delete;
@@ -34,7 +37,7 @@ class MoveListener {
   base::PeriodicTask task_;
 };
 
-// True for an order's reason that says its card was refused.
+// Returns true if an order's failure `reason` is a card decline.
 bool card_was_refused(std::string_view reason);
 
 }  // namespace bookstore::orchestrator

@@ -5,7 +5,8 @@
 
 namespace bookstore::orchestrator {
 
-// GET /v1/orders/{id}. `waits` outlives the router's server.
+// Registers GET /v1/orders/{id} and GET /v1/orders/{id}/events. `subscriptions` must outlive the
+// router's server.
 void add_order_route(http::Router& router, OrderWaits& waits);
 
 }  // namespace bookstore::orchestrator

@@ -10,8 +10,8 @@
 namespace bookstore::orchestrator {
 namespace {
 
-// After a lost connection a browser comes back so much later. Not at once: when a process ends, all
-// its readers come together.
+// Sets the browser's reconnect delay. It is not zero because all clients of a process reconnect
+// together when it exits.
 constexpr char kComeBack[] = "retry: 2000\n\n";
 
 }  // namespace
@@ -34,7 +34,7 @@ bool OrderEvents::on_order(const orders::Order& order, bool last) {
     begun_ = true;
     exchange_->begin({200,
                       {{"Content-Type", "text/event-stream"},
-                       {"X-Accel-Buffering", "no"}},  // nginx would keep events until it has many
+                       {"X-Accel-Buffering", "no"}},  // Disables buffering in nginx.
                       kComeBack});
   }
   if (!sent) {
@@ -47,7 +47,7 @@ bool OrderEvents::on_order(const orders::Order& order, bool last) {
   return true;
 }
 
-// A stream that has begun outlives a database that is away for a while.
+// An established stream survives a temporary database outage; the read is retried.
 bool OrderEvents::on_failure(std::string_view code) {
   if (begun_) return false;
   refuse(*exchange_, code);

@@ -4,10 +4,12 @@
 
 namespace bookstore::orchestrator {
 
-// GET /v1/orders/{id}/events: the order as it is, and again after each change, as Server-Sent
-// Events until its state is final. An event's data is what GET /v1/orders/{id} answers, its id the
-// order's version. A browser that lost its connection sends the last id it has (Last-Event-ID) and
-// hears only what is new; 204 tells it that there is nothing more.
+// Serves one GET /v1/orders/{id}/events request: sends the order as a Server-Sent Event immediately
+// and after each change, until its state is terminal. The event data is the body of GET
+// /v1/orders/{id}, and the event id is the order's revision.
+//
+// A reconnecting browser sends Last-Event-ID and does not receive that revision again. If it
+// already has the terminal state, it gets 204, which stops further reconnects.
 class OrderEvents final : public OrderFollower {
  public:
   OrderEvents(const Source& source, Keeper& keeper, std::shared_ptr<http::Exchange> exchange,
@@ -18,7 +20,7 @@ class OrderEvents final : public OrderFollower {
   bool on_failure(std::string_view code) override;
 
   bool begun_ = false;
-  int64_t sent_revision_;  // 0: none yet
+  int64_t sent_revision_;  // 0 if none was sent.
 };
 
 }  // namespace bookstore::orchestrator

@@ -13,7 +13,7 @@ using ::testing::HasSubstr;
 using ::testing::Not;
 using ::testing::StartsWith;
 
-class OrderEventsTest : public OrderWaitsTest {
+class OrderEventStreamTest : public SubscriptionTest {
  protected:
   std::shared_ptr<FakeExchange> follow(const std::string& last_event_id = "",
                                        const std::string& order_id = "") {
@@ -28,7 +28,7 @@ class OrderEventsTest : public OrderWaitsTest {
   }
 };
 
-TEST_F(OrderEventsTest, TheOrderComesAtOnceAndAfterEachChangeUntilItsEnd) {
+TEST_F(OrderEventStreamTest, SendsOrderImmediatelyAndOnEachChangeUntilTerminal) {
   const auto stream = follow();
   EXPECT_EQ(stream->answer().headers.get("Content-Type"), "text/event-stream");
   EXPECT_THAT(stream->events("\n\n"), StartsWith("id: 3\ndata: {\"id\":\"ord_"));
@@ -39,12 +39,12 @@ TEST_F(OrderEventsTest, TheOrderComesAtOnceAndAfterEachChangeUntilItsEnd) {
   EXPECT_THAT(stream->events("id: 5\n"), HasSubstr("\"status\":\"completed\""));
 }
 
-TEST_F(OrderEventsTest, AnEventIsWhatAGetAnswers) {
+TEST_F(OrderEventStreamTest, EventDataEqualsGetResponse) {
   finish_order();
   EXPECT_THAT(follow()->events("\n\n"), HasSubstr("\ndata: " + ask()->answer().body + "\n\n"));
 }
 
-TEST_F(OrderEventsTest, WhoComesBackHearsOnlyWhatIsNew) {
+TEST_F(OrderEventStreamTest, ReconnectSkipsLastEventId) {
   const auto stream = follow("3");
   stream->answer();
   project(order_id_, State::kExecuting);
@@ -53,21 +53,21 @@ TEST_F(OrderEventsTest, WhoComesBackHearsOnlyWhatIsNew) {
   EXPECT_THAT(follow("nonsense")->events("\n\n"), StartsWith("id: 4\n"));
 }
 
-TEST_F(OrderEventsTest, ABrowserThatHasTheEndIsToldToStopAsking) {
+TEST_F(OrderEventStreamTest, ReconnectAfterTerminalStateReturns204) {
   finish_order();
   EXPECT_EQ(follow("5")->answer().status, 204);
 }
 
-TEST_F(OrderEventsTest, NoOrderIsAProblem) {
+TEST_F(OrderEventStreamTest, UnknownOrderReturns404) {
   EXPECT_EQ(follow("", "ord_01J0000000000000000000000B")->answer().status, 404);
   EXPECT_EQ(follow("", "ord_1")->answer().status, 404);
 }
 
-TEST_F(OrderEventsTest, AStreamOutlivesADatabaseThatIsAwayForAWhile) {
+TEST_F(OrderEventStreamTest, StreamSurvivesDatabaseOutage) {
   const auto stream = follow();
   stream->events("id: 3\n");
   TestDatabase::shared().let_in(false);
-  waits().moved(order_id_);  // which cannot be read now
+  waits().moved(order_id_);  // Triggers a read that fails.
   const int fresh = follow()->answer().status;
   TestDatabase::shared().let_in(true);
   EXPECT_EQ(fresh, 503);
@@ -76,14 +76,14 @@ TEST_F(OrderEventsTest, AStreamOutlivesADatabaseThatIsAwayForAWhile) {
   EXPECT_THAT(stream->events("id: 4\n"), HasSubstr("\"status\":\"executing\""));
 }
 
-TEST_F(OrderEventsTest, ADrainingProcessEndsItsStreams) {
+TEST_F(OrderEventStreamTest, StopEndsStreams) {
   const auto stream = follow();
   stream->answer();
   waits().stop();
   EXPECT_TRUE(stream->finished());
 }
 
-TEST_F(OrderEventsTest, AReaderThatLeavesIsForgotten) {
+TEST_F(OrderEventStreamTest, DisconnectRemovesSubscription) {
   const auto stream = follow();
   stream->answer();
   stream->lose_client();

@@ -21,7 +21,7 @@ OrderFollower::OrderFollower(const Source& source, Keeper& keeper,
       due_ms_(due_ms) {}
 
 void OrderFollower::begin(bool waits) {
-  exchange_->on_close([weak = weak_from_this()] {  // nobody wants the answer any more
+  exchange_->on_close([weak = weak_from_this()] {  // The client has disconnected.
     if (const auto self = weak.lock()) self->finish();
   });
   waits ? look() : end();

@@ -11,24 +11,25 @@
 
 namespace bookstore::orchestrator {
 
-// One request that wants to know how an order goes on: reads the row, sleeps until there is news of
-// the order or its time is up, and reads again. Reads never overlap; news that come during a read
-// make another one follow it. Any thread.
+// Base class for one request that follows an order (long poll or SSE). It reads the order, waits
+// for a change notification or its deadline, and reads again. Reads never overlap: a notification
+// during a read schedules one more read. Owned by SubscriptionRegistry. Thread-safe.
 class OrderFollower : public std::enable_shared_from_this<OrderFollower> {
  public:
   static constexpr base::SteadyMs kNever = std::numeric_limits<base::SteadyMs>::max();
 
-  // Where rows are read: on threads of `database`.
+  // Dependencies for reading orders. Reads run on the `database` threads.
   struct Source {
     orders::Store& orders;
     base::WorkerPool& database;
     const base::Clock& clock;
   };
-  // Whoever keeps it alive and wakes it.
+  // Keeps subscriptions alive and schedules their reads.
   class Keeper {
    public:
+    // Called once, when `subscription` has finished.
     virtual void ended(const OrderFollower& follower) = 0;
-    // It could not read, and goes on.
+    // Called after a failed read that should be retried later.
     virtual void look_later(std::shared_ptr<OrderFollower> follower) = 0;
 
    protected:
@@ -42,22 +43,23 @@ class OrderFollower : public std::enable_shared_from_this<OrderFollower> {
   const base::OrderId& order_id() const { return order_id_; }
   base::SteadyMs due_ms() const { return due_ms_; }
 
-  // One that does not wait ends with its first read.
+  // Starts the first read. If `may_wait` is false, that read is also the last.
   void begin(bool waits);
-  // There may be news.
+  // Schedules a read because the order may have changed.
   void look();
-  // The time is up, or the process drains: what the next read finds has to do.
+  // Schedules the last read. Called when the deadline has passed or the process drains.
   void end();
 
  protected:
-  // All that is named here outlives it.
+  // `owner` and the objects in `source` must outlive this object. `due_ms` is the deadline, or
+  // kNever.
   OrderFollower(const Source& source, Keeper& keeper, std::shared_ptr<http::Exchange> exchange,
                 base::OrderId order_id, base::SteadyMs due_ms);
 
-  // Each says whether that was all, and is called by one thread at a time. After the `last` order
-  // there is none.
+  // Handles the result of a read; `last` is true for the final read. Both callbacks return true if
+  // the subscription is finished, and are called by one thread at a time.
   virtual bool on_order(const orders::Order& order, bool last) = 0;
-  // `code` is that of a problem.
+  // Handles a failed read. `code` is a problem code (see problems.h).
   virtual bool on_failure(std::string_view code) = 0;
 
   const std::shared_ptr<http::Exchange> exchange_;
@@ -71,7 +73,7 @@ class OrderFollower : public std::enable_shared_from_this<OrderFollower> {
   Keeper& keeper_;
   const base::OrderId order_id_;
   const base::SteadyMs due_ms_;
-  std::mutex mutex_;  // guards what follows
+  std::mutex mutex_;  // Guards the members below.
   bool reading_ = false;
   bool again_ = false;
   bool last_ = false;

@@ -10,13 +10,13 @@
 
 namespace bookstore::orchestrator {
 
-// Reads `cursor` and `limit` (1 to 100) into a query that has `after` and `limit`; the query's own
-// values hold where a parameter is missing. What cannot be read is added to `errors`.
+// Parses the query parameters `cursor` (into `after`) and `limit` (1 to 100) of an order list. An
+// absent parameter leaves its output unchanged. Appends invalid parameters to `errors`.
 void read_place(const http::Request& request, std::string& after, size_t& limit,
                 std::vector<http::ProblemError>& errors);
 
-// {"items":[…],"next_cursor":…}. Of `orders` one more than the page was asked for: it tells whether
-// there is another page.
+// Returns {"items":[…],"next_cursor":…}. The caller fetches up to `page_size` + 1 orders; the extra
+// one only indicates that there is a next page.
 template <class Order, class ToJson>
 json::Object order_page(std::vector<Order> orders, size_t page, const ToJson& to_json) {
   const bool more = orders.size() > page;

@@ -11,22 +11,22 @@
 namespace bookstore::orchestrator {
 namespace {
 
-// A read that failed is tried again so much later.
+// Delay before a failed read is retried.
 constexpr base::DurationMs kRetryMs = 1'000;
-// An order that is being submitted is in the executor's log at any moment, and its shopper may have
-// heard so already: the row says it as soon as the news have come.
+// How long a plain GET waits for an order in state submitting. The shopper may already have
+// received 202, while the projection from the executor's log has not updated the row yet.
 constexpr base::DurationMs kSubmittingMs = 1'000;
 
-// Nothing more happens unless a person acts.
+// Returns true if the state is terminal or waits for an operator.
 bool at_rest(orders::State state) {
   return orders::terminal(state) || state == orders::State::kInReview ||
          state == orders::State::kNeedsAttention;
 }
 
-// One answer: at once, or when the order is worth it.
+// Serves GET /v1/orders/{id} with a single response, sent once ends_wait() holds or time runs out.
 class OneAnswer final : public OrderFollower {
  public:
-  // Without `wait_ms` it does not wait.
+  // A `wait_ms` of 0 means that the client did not request a long poll.
   OneAnswer(const Source& source, Keeper& keeper, std::shared_ptr<http::Exchange> exchange,
             base::OrderId order_id, base::DurationMs wait_ms)
       : OrderFollower(source, keeper, std::move(exchange), std::move(order_id),
@@ -68,7 +68,7 @@ http::Response order_response(const http::Request& request, const orders::Order&
 }
 
 OrderWaits::OrderWaits(const OrderFollower::Source& source) : source_(source) {
-  task_.start({.thread_name = "order-waits"}, [this](std::stop_token) { return serve_next_due(); });
+  task_.start({.thread_name = "subscriptions"}, [this](std::stop_token) { return serve_next_due(); });
 }
 
 OrderWaits::~OrderWaits() {
@@ -88,7 +88,7 @@ void OrderWaits::stream(std::shared_ptr<http::Exchange> exchange, base::OrderId 
   begin(std::make_shared<OrderEvents>(source_, keeper(), std::move(exchange), std::move(order_id)));
 }
 
-// Is known before it reads: news that come after the read are then told.
+// Registers the subscription before its first read, so that no later change is missed.
 void OrderWaits::begin(FollowerPtr follower) {
   bool waits;
   {
@@ -101,7 +101,7 @@ void OrderWaits::begin(FollowerPtr follower) {
 }
 
 void OrderWaits::ended(const OrderFollower& follower) {
-  decltype(followers_)::node_type kept;  // dies outside the lock
+  decltype(followers_)::node_type kept;  // Destroyed after the lock is released.
   const std::lock_guard lock(mutex_);
   const auto [begin, end] = followers_.equal_range(follower.order_id().value);
   const auto found =

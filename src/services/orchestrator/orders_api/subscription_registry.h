@@ -14,30 +14,33 @@
 
 namespace bookstore::orchestrator {
 
-// Everybody who waits for news of an order, from this process's point of view: GET /v1/orders/{id},
-// answered at once or, with `Prefer: wait`, when the order has come to rest (or, with
-// If-None-Match, has changed), and the streams of /events. The news are those of the database:
-// order_change_listener.h. Any thread.
+// Owns all requests of this process that wait for an order update, and wakes them on notifications
+// from OrderChangeListener and on timeouts. Thread-safe.
 class OrderWaits final : private OrderFollower::Keeper {
  public:
-  // Beyond, a request gets the order as it is.
+  // Beyond this many subscriptions, new requests get the current order without waiting.
   static constexpr size_t kWaitingMax = 10'000;
 
-  // What `source` names outlives this and the exchanges it holds.
+  // The objects in `source` must outlive the registry and the exchanges that it holds.
   explicit OrderWaits(const OrderFollower::Source& source);
-  // As stop(), then waits until all are answered.
+  // Calls stop() and blocks until all subscriptions have finished.
   ~OrderWaits();
   OrderWaits(const OrderWaits&) = delete;
   OrderWaits& operator=(const OrderWaits&) = delete;
 
+  // Serves GET /v1/orders/{id}. With `Prefer: wait`, responds when the order is terminal, in review
+  // or needs attention; with If-None-Match as well, when it has changed or is terminal. Otherwise
+  // responds immediately, but waits up to one second for an order that is being submitted.
   void answer(std::shared_ptr<http::Exchange> exchange, base::OrderId order_id);
+  // Serves GET /v1/orders/{id}/events (see OrderEventStream).
   void stream(std::shared_ptr<http::Exchange> exchange, base::OrderId order_id);
-  // Ends all waits now, with the orders as they are, and waits no more: the process drains.
+  // Ends all subscriptions with the current order and disables waiting. Called when the process
+  // drains.
   void stop();
-  // An order moved, or any may have: who waits for it looks at the row again.
+  // Make the subscriptions of one order, or of all orders, read the order again.
   void moved(const std::string& order_id);
   void all_may_have_moved();
-  // Requests that have no answer yet, or not all of it.
+  // Returns the number of unfinished subscriptions.
   size_t waiting() const;
 
  private:
@@ -51,14 +54,14 @@ class OrderWaits final : private OrderFollower::Keeper {
   base::DurationMs serve_next_due();
 
   const OrderFollower::Source source_;
-  mutable std::mutex mutex_;  // guards what follows but task_
+  mutable std::mutex mutex_;  // Guards the members below, except task_.
   std::condition_variable changed_;
-  std::multimap<std::string, FollowerPtr> followers_;       // by order
-  std::set<std::pair<base::SteadyMs, FollowerPtr>> wakes_;  // when to wake whom
+  std::multimap<std::string, FollowerPtr> followers_;  // Keyed by order id.
+  std::set<std::pair<base::SteadyMs, FollowerPtr>> wakes_;  // Deadlines and retries.
   base::PeriodicTask task_;
 };
 
-// The order, or 304 when the client has it.
+// Returns a 200 response with the order, or 304 if If-None-Match matches its revision.
 http::Response order_response(const http::Request& request, const orders::Order& order);
 
 }  // namespace bookstore::orchestrator

@@ -11,7 +11,7 @@ namespace {
 using orders::State;
 using ::testing::HasSubstr;
 
-TEST_F(OrderWaitsTest, WithoutAPreferenceTheOrderIsShownAtOnce) {
+TEST_F(SubscriptionTest, RespondsImmediatelyWithoutPreferWait) {
   const http::Response response = ask()->answer();
   EXPECT_EQ(response.status, 200);
   EXPECT_EQ(response.headers.get("ETag"), "\"3\"");
@@ -19,17 +19,17 @@ TEST_F(OrderWaitsTest, WithoutAPreferenceTheOrderIsShownAtOnce) {
   EXPECT_FALSE(response.headers.has("Preference-Applied"));
 }
 
-TEST_F(OrderWaitsTest, AClientThatHasItGets304) {
+TEST_F(SubscriptionTest, MatchingEtagReturns304) {
   EXPECT_EQ(ask({{"If-None-Match", "\"3\""}})->answer().status, 304);
   EXPECT_EQ(ask({{"If-None-Match", "\"2\""}})->answer().status, 200);
 }
 
-TEST_F(OrderWaitsTest, UnknownAndImpossibleIdsAre404) {
+TEST_F(SubscriptionTest, UnknownOrMalformedIdReturns404) {
   EXPECT_EQ(ask({}, kNoOrder)->answer().status, 404);
   EXPECT_EQ(ask({}, "ord_1")->answer().status, 404);
 }
 
-TEST_F(OrderWaitsTest, AWaitEndsWhenTheOrderComesToRest) {
+TEST_F(SubscriptionTest, LongPollEndsWhenOrderSettles) {
   const auto exchange = ask({{"Prefer", "wait=30"}});
   await_waiting();
   project(order_id_, State::kExecuting);
@@ -40,14 +40,14 @@ TEST_F(OrderWaitsTest, AWaitEndsWhenTheOrderComesToRest) {
   EXPECT_EQ(response.headers.get("Preference-Applied"), "wait=30");
 }
 
-TEST_F(OrderWaitsTest, WithATagAnyChangeEndsTheWait) {
+TEST_F(SubscriptionTest, LongPollWithEtagEndsOnAnyChange) {
   const auto exchange = ask({{"Prefer", "wait=30"}, {"If-None-Match", "\"3\""}});
   await_waiting();
   project(order_id_, State::kExecuting);
   EXPECT_THAT(exchange->answer().body, HasSubstr("\"status\":\"executing\""));
 }
 
-TEST_F(OrderWaitsTest, AnOrderAtRestIsNotWaitedFor) {
+TEST_F(SubscriptionTest, LongPollOfSettledOrderReturnsImmediately) {
   project(order_id_, State::kExecuting);
   for (const State state : {State::kNeedsAttention, State::kFailed}) {
     project(order_id_, state, "capture_refused");
@@ -55,14 +55,14 @@ TEST_F(OrderWaitsTest, AnOrderAtRestIsNotWaitedFor) {
   }
 }
 
-TEST_F(OrderWaitsTest, AtTheEndOfItsTimeAWaitShowsTheOrderAsItIs) {
+TEST_F(SubscriptionTest, LongPollTimeoutReturnsCurrentOrder) {
   const http::Response response = ask({{"Prefer", "wait=1"}})->answer();
   EXPECT_EQ(response.status, 200);
   EXPECT_THAT(response.body, HasSubstr("\"status\":\"accepted\""));
 }
 
-// The shopper has heard that it is accepted, and the projection is on its way.
-TEST_F(OrderWaitsTest, AnOrderThatIsBeingSubmittedIsShownOnceTheRowSaysMore) {
+// The shopper has received 202, but the projection has not updated the row yet.
+TEST_F(SubscriptionTest, SubmittingOrderIsReturnedAfterProjection) {
   const std::string order_id = id_of(checkout(cart()));
   const auto exchange = ask({}, order_id);
   await_waiting();
@@ -71,12 +71,12 @@ TEST_F(OrderWaitsTest, AnOrderThatIsBeingSubmittedIsShownOnceTheRowSaysMore) {
   EXPECT_THAT(exchange->answer().body, HasSubstr("\"status\":\"accepted\""));
 }
 
-TEST_F(OrderWaitsTest, AnOrderWhoseSubmissionHangsIsShownAsItIs) {
+TEST_F(SubscriptionTest, StalledSubmissionIsReturnedAsSubmitting) {
   const std::string order_id = id_of(checkout(cart()));
   EXPECT_THAT(ask({}, order_id)->answer().body, HasSubstr("\"status\":\"submitting\""));
 }
 
-TEST_F(OrderWaitsTest, ADrainingProcessEndsItsWaits) {
+TEST_F(SubscriptionTest, StopEndsLongPolls) {
   const auto exchange = ask({{"Prefer", "wait=30"}});
   await_waiting();
   waits().stop();
@@ -84,14 +84,14 @@ TEST_F(OrderWaitsTest, ADrainingProcessEndsItsWaits) {
   EXPECT_EQ(ask({{"Prefer", "wait=30"}})->answer().status, 200);
 }
 
-TEST_F(OrderWaitsTest, ALostClientEndsItsWait) {
+TEST_F(SubscriptionTest, DisconnectEndsLongPoll) {
   const auto exchange = ask({{"Prefer", "wait=30"}});
   await_waiting();
   exchange->lose_client();
   EXPECT_EQ(waits().waiting(), 0u);
 }
 
-TEST_F(OrderWaitsTest, TheDestructorWaitsForEveryAnswer) {
+TEST_F(SubscriptionTest, DestructorWaitsForAllResponses) {
   std::vector<std::shared_ptr<FakeExchange>> exchanges;
   {
     Backends& backends = platform_->backends;
@@ -105,8 +105,8 @@ TEST_F(OrderWaitsTest, TheDestructorWaitsForEveryAnswer) {
   for (const auto& exchange : exchanges) EXPECT_TRUE(exchange->answered());
 }
 
-// What moved while nobody listened is found when the listener is back.
-TEST_F(OrderWaitsTest, AfterAGapEveryWaitLooksAgain) {
+// Changes made while the listener was disconnected are found after it reconnects.
+TEST_F(SubscriptionTest, NotifyAllDetectsMissedChange) {
   const auto waiting = ask({{"Prefer", "wait=30"}});
   await_waiting();
   sql("UPDATE orders.orders SET state = 'canceled'");
@@ -114,7 +114,7 @@ TEST_F(OrderWaitsTest, AfterAGapEveryWaitLooksAgain) {
   EXPECT_THAT(waiting->answer().body, HasSubstr("\"status\":\"canceled\""));
 }
 
-TEST_F(OrderWaitsTest, ALostDatabaseIs503AndItsReturnBringsTheNewsBack) {
+TEST_F(SubscriptionTest, DatabaseOutageReturns503AndLongPollResumes) {
   const auto waiting = ask({{"Prefer", "wait=30"}, {"If-None-Match", "\"3\""}});
   await_waiting();
   TestDatabase::shared().let_in(false);

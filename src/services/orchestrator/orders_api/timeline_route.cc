@@ -31,7 +31,7 @@ void answer(const Shop& shop, const ExchangePtr& exchange, const base::OrderId& 
   const auto stored = orders::read_timeline(shop.pool, order_id, shop.within(Shop::kReadMs));
   if (absl::IsNotFound(stored.status())) return refuse(*exchange, "no_such_order");
   if (!stored.ok()) {
-    telemetry::log(telemetry::Level::kWarning, "timeline_not_read",
+    telemetry::log(telemetry::Level::kWarning, "timeline_read_failed",
                    {{"order_id", order_id.value}, {"reason", base::describe(stored.status())}});
     return refuse(*exchange, "database_unavailable");
   }
@@ -69,7 +69,7 @@ void add_timeline_route(http::Router& router, const Shop& shop) {
         const std::string format = exchange->request().query_value("format").value_or("json");
         if (format != "json" && format != "shiviz") {
           return refuse(*exchange, "invalid_parameter", "",
-                        {{"query:format", "invalid", "json or shiviz."}});
+                        {{"query:format", "invalid", "Must be json or shiviz."}});
         }
         on_database(shop, exchange,
                     [&shop, exchange, order_id = std::move(*order_id),

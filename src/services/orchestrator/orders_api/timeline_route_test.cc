@@ -12,7 +12,7 @@ constexpr char kOrder[] = "ord_01ARZ3NDEKTSV4RRFFQ69G5FAV";
 
 class TimelineRoute : public ApiTest {
  protected:
-  // The events of an order, once they are stored.
+  // Places an order, waits until its events are stored and returns its id.
   std::string stored_order() {
     const std::string order_id = id_of(checkout(cart()));
     while (sql("SELECT 1 FROM orders.event").rows() == 0) std::this_thread::yield();
@@ -23,7 +23,7 @@ class TimelineRoute : public ApiTest {
   }
 };
 
-TEST(Timeline, HasEventsAndWhatIsMissing) {
+TEST(Timeline, JsonListsEventsAndMissingHosts) {
   causality::History fraud("fraud"), door("orchestrator-1");
   door.receive("recv ScoreOrder reply", fraud.send("send ScoreOrder reply"));
   const orders::StoredTimeline stored{1, true, causality::make_timeline(door.events())};
@@ -35,7 +35,7 @@ TEST(Timeline, HasEventsAndWhatIsMissing) {
           R"("missing":[{"host":"fraud","events":1}]})");
 }
 
-TEST_F(TimelineRoute, TheLogIsOneThatTheCheckerTakes) {
+TEST_F(TimelineRoute, ShivizLogIsValid) {
   const std::string order_id = stored_order();
   EXPECT_EQ(json::parse(timeline(order_id).body)->at("order_id").as_string(), order_id);
   const auto log = causality::read_shiviz(timeline(order_id, "?format=shiviz").body);
@@ -53,7 +53,7 @@ TEST_F(TimelineRoute, RequestAboveDatabaseLimitReturnsOverloaded) {
   EXPECT_EQ(code(timeline(kOrder)), "no_such_order");
 }
 
-TEST_F(TimelineRoute, RefusesWhatItDoesNotKnow) {
+TEST_F(TimelineRoute, ReturnsErrorsForBadFormatUnknownOrderAndDatabaseFailure) {
   EXPECT_EQ(timeline(kOrder, "?format=xml").status, 400);
   EXPECT_EQ(timeline("ord_1").status, 404);
   EXPECT_EQ(timeline(kOrder).status, 404);

@@ -8,9 +8,10 @@
 
 namespace bookstore::order_executor {
 
-// The leader's mark as a file beside the log:
-//   magic[8], version u32, boot string, ahead u64, database ahead u64, sum u64
-// It helps to count and proves nothing: one that is missing or damaged is as if there were none.
+// Stores the ClusterClock checkpoint in the file `time-mark` next to the log:
+//   magic[8], version u32, boot id string, ahead u64, database ahead u64, checksum u64
+// The checkpoint only improves accuracy after a restart, so load_clock_checkpoint() returns nullopt
+// for a missing or corrupt file. save_clock_checkpoint() replaces the file atomically and durably.
 std::optional<TimeKeeper::Mark> load_time_mark(Disk& disk);
 absl::Status save_time_mark(Disk& disk, const TimeKeeper::Mark& mark);
 

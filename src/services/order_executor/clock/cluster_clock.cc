@@ -7,8 +7,8 @@
 namespace bookstore::order_executor {
 namespace {
 
-// The steady clock and the database's drift apart by milliseconds an hour; a clock that was set
-// differs by more.
+// The steady clock and the database clock drift apart by milliseconds per hour. A change above this
+// threshold indicates that the database clock was set.
 constexpr base::DurationMs kMarkAgainMs = 1'000;
 
 }  // namespace
@@ -16,12 +16,13 @@ constexpr base::DurationMs kMarkAgainMs = 1'000;
 void TimeKeeper::lead(base::WallMs last_ms, const std::optional<Mark>& left, std::string boot,
                       base::SteadyMs steady_ms) {
   boot_ = std::move(boot);
-  if (settled_) {  // it has followed, or led before
+  if (settled_) {  // This member has already been a follower or the leader.
     ahead_ms_ = std::max(ahead_ms_, last_ms - steady_ms);
     return;
   }
   ahead_ms_ = last_ms - steady_ms;
-  // Without a mark the log is of a version whose time was the database's, or is new.
+  // Without a checkpoint, assume that cluster time equals database time. This holds for a new log
+  // and for logs written by earlier versions.
   database_ahead_ms_ = left ? left->database_ahead_ms : 0;
   settled_ = left && !boot_.empty() && left->boot == boot_;
   if (settled_) ahead_ms_ = std::max(ahead_ms_, left->ahead_ms);
@@ -37,7 +38,7 @@ void TimeKeeper::on_database_time(base::WallMs database_ms, base::WallMs wall_ms
                                   base::SteadyMs steady_ms) {
   offset_ms_ = database_ms - wall_ms;
   if (!settled_) {
-    // A clock that was set back meanwhile has counted nothing: time goes on from the last entry.
+    // If the database clock was set back, continue from the last entry. Time never decreases.
     ahead_ms_ = std::max(ahead_ms_, database_ms - database_ahead_ms_ - steady_ms);
     settled_ = true;
   }

@@ -7,42 +7,46 @@
 
 namespace bookstore::order_executor {
 
-// Replicated time as a leader carries it on: it follows elapsed time. It goes on from the last
-// entry, adds what passed since, and from then on only this process's steady clock moves it: a wall
-// clock that is set, here or at the database, neither expires an order nor holds one
-// (docs/adr/0031). A value; the node's thread owns it.
+// Provides cluster time, the replicated timestamp that the leader puts into each log entry. It
+// resumes from the last entry, adds the time elapsed since then, and afterwards advances only with
+// this process's steady clock. Setting the wall clock, on this host or the database's, therefore
+// neither expires nor delays an order (docs/adr/0031).
+//
+// Not thread-safe; owned by the node thread.
 class TimeKeeper {
  public:
   static constexpr base::DurationMs kSkewMax = 5'000;
 
-  // What a leader leaves beside its log for the next one.
+  // The state that is saved next to the log so that the clock can resume after a restart.
   struct Mark {
-    std::string boot;                        // of the machine whose steady clock it names
-    base::DurationMs ahead_ms = 0;           // replicated time less that steady clock
-    base::DurationMs database_ahead_ms = 0;  // the database's clock less replicated time
+    std::string boot;  // Boot id of the host whose steady clock was used.
+    base::DurationMs ahead_ms = 0;  // Cluster time minus that steady clock.
+    base::DurationMs database_ahead_ms = 0;  // Database time minus cluster time.
     friend bool operator==(const Mark&, const Mark&) = default;
   };
 
-  // The last entry says `last_ms`. As long as the machine has not started anew since the mark, its
-  // steady clock has counted what passed; otherwise the database's clock is asked. `boot` may be
-  // empty: unknown.
+  // Starts leading. `last_ms` is the time of the last log entry. If `saved` has the same boot id as
+  // `boot`, the steady clock gives the elapsed time; otherwise the clock is not synchronised until
+  // on_database_time(). `boot` is empty if unknown.
   void lead(base::WallMs last_ms, const std::optional<Mark>& left, std::string boot,
             base::SteadyMs steady_ms);
-  // Whoever leads says what replicated time is: a member that has heard it needs neither mark nor
-  // database when it leads itself.
+  // Adopts the leader's cluster time. A member that has done so needs neither a checkpoint nor the
+  // database when it becomes leader.
   void follow(base::WallMs time_ms, const std::string& boot, base::SteadyMs steady_ms);
-  // The database said `database_ms` while our wall clock said `wall_ms`.
+  // Records that the database clock read `database_ms` when the local wall clock read `wall_ms`.
   void on_database_time(base::WallMs database_ms, base::WallMs wall_ms, base::SteadyMs steady_ms);
 
   base::WallMs now_ms(base::SteadyMs steady_ms) const { return steady_ms + ahead_ms_; }
-  // What passed since the last entry is counted in: from now on others may reckon by it.
+  // Returns true once now_ms() includes the time elapsed since the last entry, so that other
+  // processes may derive deadlines from it.
   bool settled() const { return settled_; }
-  // What should be left beside the log, if that has changed; once.
+  // Returns a checkpoint to save: once after synchronisation, and again whenever the database
+  // offset has changed by a second or more. Otherwise returns nullopt.
   std::optional<Mark> take_mark();
 
-  // Our wall clock and the database's differ by more than kSkewMax.
+  // Returns true if the local and the database wall clocks differ by more than kSkewMax ms.
   bool skewed() const { return offset_ms_ && (*offset_ms_ > kSkewMax || *offset_ms_ < -kSkewMax); }
-  // Database minus ours, when last compared.
+  // Returns database time minus local wall time at the last reading, or nullopt before the first.
   std::optional<base::DurationMs> offset_ms() const { return offset_ms_; }
 
  private:

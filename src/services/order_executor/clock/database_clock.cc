@@ -5,7 +5,8 @@
 namespace bookstore::order_executor {
 namespace {
 
-// The folder is told to a connection of this machine, by a server that lets this role know.
+// `folder` is the data directory. It is empty unless the connection uses a Unix socket (so the
+// server is on this host) and the role may read the setting.
 constexpr postgres::Statement kNow{
     "SELECT (extract(epoch FROM clock_timestamp()) * 1000)::bigint AS now_ms, coalesce("
     "(SELECT setting FROM pg_settings WHERE name = 'data_directory' AND inet_server_addr() IS NULL)"

@@ -9,16 +9,17 @@
 
 namespace bookstore::order_executor {
 
-// Asks the database every two seconds for its time and how much room it has, on a thread of its
-// own, and tells `on_reading`. The first time it asks before the constructor returns: so long ago
-// was the last entry of the log. A slow answer says nothing.
+// Polls the database for its current time and free disk space every kIntervalMs on a background
+// thread, and passes each reading to `on_reading`. The first poll runs in the constructor, so that
+// ClusterClock can account for the downtime before the node serves requests. Failed queries and
+// those slower than kTimeoutMs are discarded.
 class DatabaseClock {
  public:
   using OnReading = std::function<void(const DatabaseReading&)>;
   static constexpr base::DurationMs kIntervalMs = 2'000;
   static constexpr base::DurationMs kTimeoutMs = 1'000;
 
-  // All outlive this.
+  // `pool`, `clock` and everything that `on_reading` references must outlive this object.
   DatabaseClock(postgres::Pool& pool, const base::Clock& clock, OnReading on_reading);
   DatabaseClock(const DatabaseClock&) = delete;
   DatabaseClock& operator=(const DatabaseClock&) = delete;

@@ -25,7 +25,7 @@ std::string OrderClocks::tick(const Order& order, std::string_view text) {
 
 std::string OrderClocks::receive(const Order& order, std::string_view text,
                                  const std::string& incoming) {
-  // Who keeps no row of the order keeps no clock of it either.
+  // A participant that has no row for the order sends an empty clock, which is valid.
   const auto clock = VectorClock::decode(incoming);
   if (!clock) ++lost_;
   History& known = history(order);

@@ -14,47 +14,53 @@
 
 namespace bookstore::order_executor {
 
-// One host's events of one order, on their way to the database.
+// The events that one host recorded for one order, to be stored in the database.
 struct OrderHistory {
   base::OrderId id;
   std::string host;
-  std::string events;  // chunks of causality/history.h
+  std::string events;  // Encoded chunks; see causality/history.h.
 };
 
-// The vector clocks of the orders that this leader works on, as host `executor-N.T` (N: the member,
-// T: its term; `executor-N.T.2` when it began once more in that term), with their events and those
-// that the participants' replies brought. Every send, receive and local decision is a tick; the
-// clock that an entry kept is where a leader continues. An order that waits is kept encoded: there
-// may be a hundred thousand. Owned by the node's thread.
+// Tracks the vector clock and the events of each order that this leader handles, including the
+// events that participants return in their responses.
+//
+// The leader's host name in the clocks is `executor-N.T`, where N is the member id and T the term,
+// or `executor-N.T.2` and so on if it restarts its leader state within a term. Every send, receive
+// and local decision is a tick. A new leader continues from the clock stored in the order's last
+// log entry. Clocks of idle orders are kept encoded, because 100,000 orders may be waiting.
+//
+// Not thread-safe; owned by the node thread.
 class OrderClocks {
  public:
   OrderClocks(uint64_t member, uint64_t term, uint64_t beginning = 1);
 
-  // A local decision, or a send: ticks and gives the clock to keep or to carry.
+  // Records a local event or a send. Returns the encoded clock after the tick.
   std::string tick(const Order& order, std::string_view text);
-  // Merges, then ticks. An empty `incoming` knows nothing; an unreadable one is counted as lost.
+  // Merges the encoded clock `incoming`, then ticks, and returns the encoded result. An empty
+  // `incoming` is an empty clock; a malformed one is counted in lost().
   std::string receive(const Order& order, std::string_view text, const std::string& incoming);
-  // What a participant told of its own events.
+  // Adds encoded events that the participant `host` reported.
   void add(const base::OrderId& id, const std::string& host, const std::string& events);
 
-  // Nothing happens to the order for a while: its events so far are ready, its clock is kept small.
+  // Makes the order's events available to take_ready() and keeps only its encoded clock. Called
+  // when the order becomes idle.
   void rest(const base::OrderId& id);
-  // Its end: the events are ready and nothing is kept.
+  // Flushes the order and drops its clock. Called when the order has finished.
   void forget(const base::OrderId& id);
   void rest_all();
-  // Events that are ready to be stored, once.
+  // Removes and returns the flushed events.
   std::vector<OrderHistory> take_ready();
 
   const std::string& host() const { return host_; }
   size_t size() const { return orders_.size(); }
-  // Clocks that had no place for one more host, or came unreadable: events lost to history.
+  // Returns the number of events lost because a clock was malformed or had reached its host limit.
   uint64_t lost() const { return lost_; }
 
  private:
   struct Kept {
-    std::string clock;                            // while it rests
-    std::unique_ptr<causality::History> history;  // while something happens
-    std::map<std::string, std::string> others;    // participants' events, by host
+    std::string clock;  // Encoded clock while the order is idle.
+    std::unique_ptr<causality::History> history;  // Set while the order is active.
+    std::map<std::string, std::string> others;  // Encoded events by host.
   };
   causality::History& history(const Order& order);
   std::string ticked(causality::History& history, uint64_t lost_before);

@@ -10,7 +10,8 @@
 
 namespace bookstore::order_executor {
 
-// What a call carries of one order; lines are read by inventory, token and amount by payment.
+// One order in a call to a participant. Inventory reads `lines`; payment reads `card_token` and
+// `amount`.
 struct OutgoingOrder {
   base::OrderId id;
   std::vector<Line> lines;
@@ -23,22 +24,25 @@ struct OutgoingCall {
   Participant participant = Participant::kInventory;
   Call call = Call::kPrepare;
   uint64_t fence = 0;
-  std::vector<OutgoingOrder> orders;  // at most kBatchMax
+  std::vector<OutgoingOrder> orders;  // At most kBatchMax.
 };
 
+// A participant's result for one order, with its encoded vector clock and events.
 struct ClockedAnswer {
   Answer answer;
   std::string clock;
-  std::string host = {};    // the participant's, in the clocks; empty: no events
-  std::string events = {};  // what it did, as chunks of causality/history.h
+  std::string host = {};  // The participant's host name in the clocks; empty if no events.
+  std::string events = {};  // Encoded chunks; see causality/history.h.
 };
 
-// The way to inventory and payment. `done` runs exactly once, on any thread, also for a call that
-// was never sent; an error says that nobody knows what the call did.
+// Interface through which the executor calls the two-phase commit participants, inventory and
+// payment.
 class Participants {
  public:
   using Done = std::function<void(absl::StatusOr<std::vector<ClockedAnswer>>)>;
   virtual ~Participants() = default;
+  // Starts `call`. Runs `done` exactly once, on any thread, even if the call was never sent. An
+  // error status means that the outcome of the call is unknown.
   virtual void call(const OutgoingCall& call, Done done) = 0;
 };
 

@@ -25,7 +25,7 @@ std::optional<ParticipantState> state_of(common::ParticipantState state) {
       return ParticipantState::kAborted;
     case common::PARTICIPANT_STATE_STALE_FENCE:
       return ParticipantState::kStaleFence;
-    case common::PARTICIPANT_STATE_CONTRADICTION:
+    case common::PARTICIPANT_STATE_PROTOCOL_VIOLATION:
       return ParticipantState::kContradiction;
     case common::PARTICIPANT_STATE_PENDING:
       return ParticipantState::kPending;
@@ -55,7 +55,7 @@ void fill(const OutgoingOrder& from, payment::FinishOrder& to) {
   fill_amount(from.amount, to);
 }
 
-// One with a clock that cannot be read leaves a gap, which the timeline shows.
+// Skips events with a malformed clock. The order's timeline shows them as gaps.
 std::vector<causality::Event> events_of(const common::ParticipantOrder& order) {
   std::vector<causality::Event> events;
   for (const auto& event : order.events()) {
@@ -69,7 +69,7 @@ std::vector<causality::Event> events_of(const common::ParticipantOrder& order) {
 std::vector<ClockedAnswer> read(const common::ParticipantReply& reply) {
   std::vector<ClockedAnswer> answers;
   for (const auto& order : reply.orders()) {
-    // A state of a later version is no answer: the order is asked for again.
+    // Ignore a state that only a newer version defines. The coordinator retries the order.
     const auto state = state_of(order.state());
     if (!state) continue;
     const auto events = events_of(order);
@@ -128,8 +128,8 @@ std::vector<rpc::BreakerReport> RpcParticipants::breakers() const {
 
 void RpcParticipants::call(const OutgoingCall& call, Done done) {
   if (!may_ask_())
-    return done(absl::UnavailableError("the database has not said yet which breakers are forced"));
-  // The coordinator asks again by itself, with a back-off of its own.
+    return done(absl::UnavailableError("breaker overrides have not been loaded from the database yet"));
+  // No retries here: the coordinator retries with its own backoff.
   const rpc::CallOptions options{.deadline = base::Deadline::after(clock_, timeout_ms_)};
   if (call.participant == Participant::kInventory) {
     switch (call.call) {

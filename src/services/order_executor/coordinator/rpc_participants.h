@@ -11,17 +11,18 @@
 
 namespace bookstore::order_executor {
 
-// Inventory and payment over gRPC.
+// Implements Participants with gRPC clients for inventory and payment. Does not retry calls.
 class RpcParticipants final : public Participants {
  public:
   struct Config {
     std::vector<std::string> inventory;  // HOST:PORT
     std::vector<std::string> payment;
-    // Payment answers PENDING after 1.5 s of a silent provider; later than this is no answer.
+    // Deadline of each call. Exceeds the 1.5 s after which payment returns PENDING for an
+    // unresponsive provider.
     base::DurationMs timeout_ms = 2'000;
     const resilience::PolicyInForce* policies = &resilience::PolicyInForce::of_process();
-    // While it says no, every call is UNAVAILABLE: nobody knows yet what operators have switched
-    // off.
+    // While this returns false, every call fails with UNAVAILABLE. Used to hold calls back until
+    // the breaker overrides have been loaded.
     std::function<bool()> may_ask = [] { return true; };
   };
   RpcParticipants(const Config& config, const base::Clock& clock, base::Random& random);
@@ -31,7 +32,7 @@ class RpcParticipants final : public Participants {
   const rpc::Client& inventory() const { return inventory_; }
   const rpc::Client& payment() const { return payment_; }
 
-  // For operators. Any thread.
+  // Returns the state of both clients' circuit breakers. Thread-safe.
   std::vector<rpc::BreakerReport> breakers() const;
 
  private:

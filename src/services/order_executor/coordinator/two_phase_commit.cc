@@ -11,7 +11,7 @@
 namespace bookstore::order_executor {
 namespace {
 
-// What a capture that is refused for good is called by payment; nothing was or will be captured.
+// Returns true if payment has permanently declined the capture, so no money was or will be taken.
 bool capture_refused_for_good(const Answer& answer) {
   return answer.state == ParticipantState::kRefused || answer.reason == "capture_refused" ||
          answer.reason == "amount_differs";
@@ -44,7 +44,7 @@ Duties TwoPhase::step(const OrderMachine& machine, base::SteadyMs now_ms) {
   Duties duties;
   follow(machine);
   begin(machine, now_ms, duties);
-  // What is nearest to its end first: the lists in flight are bounded.
+  // Serve the stages closest to completion first, because calls in flight are limited.
   for (const Stage stage : {Stage::kConsume, Stage::kCapture, Stage::kRelease, Stage::kVoid,
                             Stage::kAuthorise, Stage::kHold}) {
     send(stage, now_ms, duties);
@@ -64,8 +64,8 @@ void TwoPhase::follow(const OrderMachine& machine) {
     Work& work = found->second;
     if (!fresh && work.decision == order.decision) continue;
     work.decision = order.decision;
-    // A call of the earlier stage may still be under way: its answer will find another stage and
-    // change nothing, and the participants' table makes the overlap harmless.
+    // A call of the previous stage may still be in flight. Its result is ignored because the stage
+    // differs, and the participants' transition table makes the overlap harmless.
     if (const auto stage = first_stage(order)) {
       advance(work, *stage);
     } else {
@@ -111,13 +111,13 @@ Send TwoPhase::send_of(Stage stage) {
     case Stage::kProposed:
       break;
   }
-  BOOKSTORE_CHECK(false, "a proposed order has nothing to send");
+  BOOKSTORE_CHECK(false, "an order in stage kProposed has no request");
 }
 
 void TwoPhase::begin(const OrderMachine& machine, base::SteadyMs now_ms, Duties& duties) {
   if (begin_proposed_ || now_ms < std::max(lines_[0].resume_at_ms, lines_[1].resume_at_ms)) return;
-  // An order that began would hold stock while it waits for a participant that may still be away:
-  // one alone goes ahead to see, if nothing else does.
+  // A new order would hold stock while it waits for a participant that may still be down. Begin
+  // just one order as a probe, and only if no other order is executing.
   const bool doubtful = paused(Participant::kInventory) || paused(Participant::kPayment);
   if (doubtful && !works_.empty()) return;
   if (now_ms < begin_at_ms_ && machine.waiting() < kBatchMax) return;
@@ -174,7 +174,7 @@ std::optional<base::SteadyMs> TwoPhase::next_wake(const OrderMachine& machine,
                                                   base::SteadyMs now_ms) const {
   std::optional<base::SteadyMs> wake_at_ms;
   const auto at = [&](base::SteadyMs time_ms) {
-    // What is due and yet was not sent waits for a call under way, not for time.
+    // An order that is due but was not sent is waiting for a call in flight and needs no timer.
     if (time_ms > now_ms) wake_at_ms = std::min(wake_at_ms.value_or(time_ms), time_ms);
   };
   for (const auto& [id, work] : works_) {
@@ -189,8 +189,8 @@ std::optional<base::SteadyMs> TwoPhase::next_wake(const OrderMachine& machine,
 
 void TwoPhase::on_applied(const Command& command) {
   if (std::holds_alternative<Begin>(command)) begin_proposed_ = false;
-  // An operator's word on a parked order: it starts anew, even if it was parked since the last
-  // step.
+  // Resume and Fail restart the order's execution. Drop its state here, because sync_with() misses
+  // an order that stopped and resumed executing between two steps.
   if (const auto* resume = std::get_if<Resume>(&command)) works_.erase(resume->id);
   if (const auto* fail = std::get_if<Fail>(&command)) works_.erase(fail->id);
 }
@@ -204,7 +204,7 @@ void TwoPhase::on_answers(const OrderMachine& machine, const Send& send,
   for (const base::OrderId& id : send.ids) {
     const auto found = works_.find(id);
     const Order* order = machine.order(id);
-    if (found == works_.end() || order == nullptr) continue;  // parked or finished meanwhile
+    if (found == works_.end() || order == nullptr) continue;  // No longer executing.
     Work& work = found->second;
     work.in_flight = false;
     if (work.stage == Stage::kProposed || work.decision != order->decision) continue;
@@ -261,8 +261,8 @@ void TwoPhase::on_prepare(const Order& order, Work& work, const Answer& answer,
       if (payment) return propose(work, Decide{order.id, Decision::kCommit, {}, "", ""});
       return advance(work, Stage::kAuthorise);
     case ParticipantState::kRefused:
-      // A refusal is stored at the participant and holds nothing there. Inventory is asked first,
-      // so a stock refusal proves that no leader ever asked payment.
+      // A no vote is durable at the participant and reserves nothing there. Inventory is always
+      // called first, so its no vote proves that no leader has called payment.
       if (payment) return decide_abort(order, work, AbortScope::kInventory, answer.reason);
       return decide_abort(order, work, AbortScope::kNobody, answer.reason);
     case ParticipantState::kAborted:

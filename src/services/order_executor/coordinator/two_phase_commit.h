@@ -16,24 +16,25 @@ namespace bookstore::order_executor {
 enum class Participant : uint8_t { kInventory = 0, kPayment = 1 };
 enum class Call : uint8_t { kPrepare = 0, kCommit = 1, kAbort = 2 };
 
-// A participant's word on one order (proto/…/inventory.proto, payment.proto).
+// The state of one order as reported by a participant (see inventory.proto and payment.proto).
 enum class ParticipantState : uint8_t {
   kPrepared,
   kRefused,
   kCommitted,
   kAborted,
-  kPending,  // payment: the provider has not answered yet; ask again
+  kPending,  // Payment only: the provider has not responded yet, so the call must be retried.
   kContradiction,
   kStaleFence,
 };
 
+// A participant's result for one order. For Prepare, this is its vote.
 struct Answer {
   base::OrderId id;
   ParticipantState state = ParticipantState::kPending;
   std::string reason;
 };
 
-// One list to send to one participant; at most kBatchMax orders.
+// One call to one participant for at most kBatchMax orders.
 struct Send {
   Participant participant = Participant::kInventory;
   Call call = Call::kPrepare;
@@ -41,82 +42,96 @@ struct Send {
   friend bool operator==(const Send&, const Send&) = default;
 };
 
-// What an executing order waits for.
+// Describes the next step of an executing order, for the admin API.
 struct Progress {
-  std::string waits_for;  // "payment prepare", …; "the log" while an entry is under way
-  bool asked = false;     // the call is under way
-  uint32_t tries = 0;     // answers that said: ask again
+  std::string waits_for;  // For example "payment prepare"; "the log" while an entry is in flight.
+  bool asked = false;  // Whether the call is in flight.
+  uint32_t tries = 0;  // Number of responses that required a retry.
   base::DurationMs next_try_in_ms = 0;
 };
 
-// What the shell must do now. Every Send is answered by exactly one on_answers or on_unavailable;
-// every proposal is appended to the log, in this order.
+// The actions that the caller of TwoPhaseCommit::step() must perform. It must complete each request
+// with exactly one call of on_results() or on_unavailable(), and append the proposals to the log in
+// order.
 struct Duties {
   std::vector<Send> sends;
   std::vector<Command> proposals;
-  // When to step again although nothing was applied or answered; empty: no need.
+  // When to call step() again if nothing else happens. Empty if no timer is needed.
   std::optional<base::SteadyMs> wake_at_ms;
 };
 
-// The coordinator of the two-phase commit (docs/protocol.md E1 to E8): a function of the machine's
-// applied state, the participants' answers and time. It remembers only what a new leader may
-// forget: what is in flight and when to try again. So a leader that starts builds a new one.
-//   executing, undecided → hold stock → authorise → Decide COMMIT (a refusal: Decide ABORT)
-//   decided COMMIT       → capture → consume → Finish
-//   decided ABORT        → void → release (whoever may hold something) → Finish
-// An unavailable participant pauses what goes to it and the Begin of new orders; nothing is parked
-// for that. Only an answer that cannot be parks an order. Owned by the node's thread.
+// The two-phase commit coordinator (docs/protocol.md E1 to E8), run by the leader. It performs no
+// I/O: its actions are a function of the applied state, the participants' results and the time. It
+// holds only volatile state (calls in flight and retry timers), so each new leader creates a new
+// instance.
+//
+//   undecided:      hold stock → authorise → Decide COMMIT (or Decide ABORT on a no vote)
+//   decided COMMIT: capture → consume → Finish
+//   decided ABORT:  void → release (as far as the AbortScope requires) → Finish
+//
+// An unavailable participant pauses calls to it and the Begin of new orders. An order is marked as
+// needing attention only on a protocol violation or a permanently declined capture, never because
+// of an outage.
+//
+// Not thread-safe; owned by the node thread.
 class TwoPhase {
  public:
   struct Config {
-    // Lists under way to one participant with one call at once; an order is in one list only.
+    // Maximum concurrent calls per participant and method. An order is in at most one of them.
     size_t calls_in_flight_max = 4;
-    // Between two Begins, unless a whole batch waits: orders that are begun together stay together
-    // in every list, so each transaction at a participant serves several.
+    // Minimum interval between two Begin entries, unless a full batch is waiting. Orders that begin
+    // together share all their calls, so each participant transaction serves several orders.
     base::DurationMs begin_linger_ms = 60;
     base::DurationMs retry_min_ms = 100;
     base::DurationMs retry_max_ms = 5'000;
   };
   explicit TwoPhase(Config config) : config_(config) {}
 
-  // After entries were applied, answers came, or wake_at_ms was reached.
+  // Returns the actions that are due. Call it after entries were applied, after a call completed,
+  // and at `wake_at_ms`.
   Duties step(const OrderMachine& machine, base::SteadyMs now_ms);
 
-  // Every entry that the machine has applied.
+  // Must be called for every entry that the state machine has applied.
   void on_applied(const Command& command);
+  // Handles the response to `request`. Orders that are missing from `results` are retried.
   void on_answers(const OrderMachine& machine, const Send& send, const std::vector<Answer>& answers,
                   base::SteadyMs now_ms);
-  // Unavailable, timed out, or refused by the breaker: the outcome of the call is unknown.
+  // Handles a call whose outcome is unknown: unavailable, timed out, or rejected by the breaker.
   void on_unavailable(const Send& send, base::SteadyMs now_ms);
-  // The terminal rows of these orders are durable: their Retire comes with the next step.
+  // Records that the terminal rows of `orders` are durable. The next step() proposes their Retire.
   void on_projected(const std::vector<RetiredOrder>& orders);
 
-  // Its last call failed: until one succeeds, a single call at a time finds out.
+  // Returns true if the last call to `participant` failed. Until a call succeeds, only one probe
+  // call at a time is sent.
   bool paused(Participant participant) const { return line(participant).failures > 0; }
-  // Empty for an order that is not executing.
+  // Returns nullopt if the order is not executing.
   std::optional<Progress> progress(const base::OrderId& id, base::SteadyMs now_ms) const;
-  // A participant knows a newer leader: this one has stopped driving for good.
+  // Returns true once a participant has reported a stale fence, which means that a newer leader
+  // exists. From then on step() returns no actions.
   bool fenced_off() const { return fenced_off_; }
 
-  // What decides its next duties, times and counts of tries apart: once every pause and linger is
-  // over, two coordinators with equal fingerprints act alike on equal machines.
+  // Serialises the state that determines future actions, except timers and retry counts. Once all
+  // timers have expired, coordinators with equal fingerprints act identically on equal state
+  // machines.
   std::string fingerprint() const;
 
  private:
-  // The next thing an executing order needs; kProposed: the entry that will say.
+  // The next step of an executing order. kProposed waits for a proposed entry to be applied.
   enum class Stage : uint8_t { kHold, kAuthorise, kCapture, kConsume, kVoid, kRelease, kProposed };
 
+  // Volatile state of one executing order.
   struct Work {
     Stage stage = Stage::kHold;
-    Decision decision = Decision::kNone;  // what `stage` was derived from
+    Decision decision = Decision::kNone;  // The decision that `stage` was derived from.
     bool in_flight = false;
     base::SteadyMs next_try_ms = 0;
-    uint32_t tries = 0;  // of this stage
+    uint32_t tries = 0;  // Retries in the current stage.
   };
 
+  // Calls in flight to one participant, and its backoff.
   struct Line {
-    std::array<size_t, 3> in_flight{};  // by Call
-    uint32_t failures = 0;              // in a row; after one, a single call probes
+    std::array<size_t, 3> in_flight{};  // Indexed by Call.
+    uint32_t failures = 0;  // Consecutive failed calls.
     base::SteadyMs resume_at_ms = 0;
   };
 
@@ -145,12 +160,12 @@ class TwoPhase {
   }
 
   const Config config_;
-  std::map<base::OrderId, Work> works_;  // exactly the executing orders, after follow()
+  std::map<base::OrderId, Work> works_;  // Exactly the executing orders after sync_with().
   std::array<Line, 2> lines_;
-  std::vector<Command> proposals_;  // made since the last step, handed out by the next
-  std::map<base::OrderId, base::WallMs> to_retire_;  // with the newest accept_before
-  bool begin_proposed_ = false;                      // one Begin under way at a time
-  base::SteadyMs begin_at_ms_ = 0;                   // the next one, unless a whole batch waits
+  std::vector<Command> proposals_;  // Returned by the next step().
+  std::map<base::OrderId, base::WallMs> to_retire_;  // Maps to the latest accept_before.
+  bool begin_proposed_ = false;  // At most one Begin is in flight.
+  base::SteadyMs begin_at_ms_ = 0;  // Earliest next Begin of a partial batch.
   bool fenced_off_ = false;
 };
 

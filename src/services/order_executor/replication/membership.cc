@@ -11,7 +11,7 @@ using raft::ConfChange;
 using raft::ConfChangeKind;
 
 constexpr size_t kVotersMax = 7;
-// So far behind, an entry is on its way to the learner already.
+// A learner within this many entries counts as caught up; the remainder is already in flight.
 constexpr raft::Index kCaughtUp = 64;
 
 ConfChange change_of(ConfChangeKind kind, raft::NodeId id) {
@@ -27,44 +27,44 @@ GroupPlan plan_removal(const raft::Core& leader, const Answers& answers, raft::N
   const bool votes = std::count(config.voters.begin(), config.voters.end(), id) != 0;
   if (!votes) return change_of(ConfChangeKind::kRemove, id);
   const size_t rest = config.voters.size() - 1;
-  if (rest == 0) return no("last_voter", absl::StrCat("member ", id, " is the only one"));
+  if (rest == 0) return no("last_voter", absl::StrCat("member ", id, " is the only voter"));
   const auto working = static_cast<size_t>(std::count_if(
       config.voters.begin(), config.voters.end(),
       [&](raft::NodeId voter) { return voter != id && (voter == leader.id() || answers(voter)); }));
   if (working >= rest / 2 + 1) return change_of(ConfChangeKind::kRemove, id);
   return no("no_majority", absl::StrCat("without member ", id, " only ", working, " of ", rest,
-                                        " would answer, and the group would stand still: bring "
-                                        "the others back first"));
+                                        " voters would respond, which is no majority: restart "
+                                        "the unreachable members first"));
 }
 
 }  // namespace
 
-GroupPlan plan_change(const raft::Core& leader, const Answers& answers, GroupChange change,
+GroupPlan plan_change(const raft::Core& leader, const Answers& answers, ClusterChange change,
                       raft::NodeId id) {
   const raft::Configuration& config = leader.tracker().config();
   if (config.voters.joint()) {
-    return no("changing", "the group is changing already: ask again in a moment");
+    return no("change_in_progress", "a membership change is in progress: retry shortly");
   }
   const bool member = config.is_member(id);
-  if (change == GroupChange::kAdd) {
+  if (change == ClusterChange::kAdd) {
     if (id == raft::kNobody || raft::is_local_thread(id)) {
-      return no("bad_id", "a member's number is 1 or more");
+      return no("bad_id", "a member id must be 1 or greater");
     }
-    if (member) return no("member", absl::StrCat("member ", id, " belongs to the group already"));
+    if (member) return no("already_member", absl::StrCat("member ", id, " is already in the cluster"));
     if (config.state().voters.size() + config.learners.size() >= kVotersMax) {
-      return no("too_many", absl::StrCat("a group has at most ", kVotersMax,
-                                         " members: each more makes every order wait for more"));
+      return no("too_many", absl::StrCat("a cluster has at most ", kVotersMax,
+                                         " members: a larger quorum slows down every order"));
     }
     return change_of(ConfChangeKind::kAddLearner, id);
   }
-  if (!member) return no("unknown_member", absl::StrCat("no member of the group is number ", id));
-  if (change == GroupChange::kRemove) return plan_removal(leader, answers, id);
-  if (id == leader.id()) return no("leads", absl::StrCat("member ", id, " leads already"));
+  if (!member) return no("unknown_member", absl::StrCat("the cluster has no member ", id));
+  if (change == ClusterChange::kRemove) return plan_removal(leader, answers, id);
+  if (id == leader.id()) return no("already_leader", absl::StrCat("member ", id, " is already the leader"));
   if (config.learners.contains(id)) {
-    return no("learner", absl::StrCat("member ", id, " is still catching up and has no vote"));
+    return no("learner", absl::StrCat("member ", id, " is still catching up and cannot vote"));
   }
   if (!answers(id)) {
-    return no("silent", absl::StrCat("member ", id, " does not answer"));
+    return no("unreachable", absl::StrCat("member ", id, " is not responding"));
   }
   return std::monostate();
 }

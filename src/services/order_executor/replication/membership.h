@@ -7,24 +7,25 @@
 #include "order_executor/state_machine/admin_commands.h"
 #include "raft/core.h"
 
-// Who may belong to the group and who votes, judged by a leader on what it knows of its members.
-// Pure: a plan is proposed like an order, and the consensus core judges it once more.
+// Validation of membership changes and leader transfers, used by Replica on the leader. The
+// functions are pure: the caller proposes the resulting plan, and the Raft core validates it again.
 namespace bookstore::order_executor {
 
-enum class GroupChange { kAdd, kRemove, kLead };
+enum class ClusterChange { kAdd, kRemove, kLead };
 
-// A change of the configuration, nothing (kLead: leadership is handed to `id`), or why not.
+// A configuration change to propose, std::monostate for a permitted leader transfer, or a
+// rejection.
 using GroupPlan = std::variant<raft::ConfChange, std::monostate, Refusal>;
 
-// Whoever is added gets every entry and no vote at first: a member that is still empty, or cannot
-// be reached, then holds nobody up. A removal that would leave a group without a working majority
-// is refused.
-// `answers`: whether a member was heard of a moment ago.
+// Returns true if a message from the given member arrived recently.
 using Answers = std::function<bool(raft::NodeId)>;
-GroupPlan plan_change(const raft::Core& leader, const Answers& answers, GroupChange change,
+// Plans `change` for member `id`. A new member joins as a learner, so that an empty or unreachable
+// member cannot block commits. A removal that would leave no responsive majority is rejected.
+GroupPlan plan_change(const raft::Core& leader, const Answers& answers, ClusterChange change,
                       raft::NodeId id);
 
-// A learner that has caught up gets its vote; one at a time.
+// Returns the promotion of one active learner that has caught up, or empty if there is none or a
+// change is in progress.
 std::optional<raft::ConfChange> plan_promotion(const raft::Core& leader, const Answers& answers);
 
 }  // namespace bookstore::order_executor

@@ -10,8 +10,8 @@ namespace bookstore::order_executor {
 
 namespace {
 
-constexpr raft::Index kSecondSnapshot = 100;  // entries
-constexpr size_t kSmallSnapshot = 1 << 20;    // costs so little that it need not wait
+constexpr raft::Index kSecondSnapshot = 100;  // entries before the second snapshot
+constexpr size_t kSmallSnapshot = 1 << 20;  // bytes; smaller snapshots are cheap and never deferred
 
 }  // namespace
 
@@ -35,8 +35,8 @@ absl::Status Member::begin(Disk& disk, base::Random& random, std::vector<std::st
   receiver_ = std::make_unique<SnapshotReceiver>(config_.snapshot_bytes_max);
   for (const SnapshotChunk& piece : log_->take_pieces()) receiver_->on_chunk(piece);
   raft::Options options = config_.raft;
-  // The state machine is never ahead of the durable log, and what it applied is in a snapshot or
-  // applied again: there is no applied index that could be stored apart from it.
+  // The state machine is never ahead of the durable log, and every applied entry is either in a
+  // snapshot or reapplied, so the applied index needs no separate storage.
   options.asynchronous_writes = true;
   options.applied = applied_;
   options.lost_after = log_->lost_after();
@@ -51,16 +51,16 @@ void Member::tick() {
   ticks_full_ = disk_is_full_ ? ticks_full_ + 1 : 0;
   ++ticks_since_write_;
   const bool stalled = ticks_writing_ > config_.raft.election_ticks;
-  // A leader whose disk stands still holds everybody up: silent, it is replaced.
+  // A leader with a stalled disk blocks the cluster. Stop its heartbeats so that it is replaced.
   if (stalled && node_->core().role() == raft::Role::kLeader) return;
   node_->tick();
-  // A leader that takes no proposals would keep the group from taking any.
+  // A leader that drops proposals would block all writes to the cluster.
   if (disk_is_full_) hand_over();
   tick_transfers();
   pump();
 }
 
-// If its disk is full too, it hands over in its turn.
+// If the new leader's disk is full too, it transfers leadership again.
 void Member::hand_over() {
   const raft::Core& core = node_->core();
   if (core.role() != raft::Role::kLeader || core.transferee() != raft::kNobody) return;
@@ -79,15 +79,15 @@ raft::StepResult Member::receive(raft::NodeId from, Content content) {
   if (!health_.ok()) return raft::StepResult::kProposalDropped;
   raft::StepResult result = raft::StepResult::kOk;
   if (auto* message = std::get_if<raft::Message>(&content)) {
-    // Who has never heard of a group may have lost all that it once knew of one: with its vote
-    // somebody could be elected who lacks what it had acknowledged.
+    // A member without a configuration may have lost its data directory. Its vote could elect a
+    // leader that lacks entries which this member had acknowledged.
     const bool asks_for_vote =
         message->type == raft::MessageType::kVote || message->type == raft::MessageType::kPreVote;
     if (asks_for_vote && configuration_ == raft::ConfState()) {
       return raft::StepResult::kProposalDropped;
     }
-    // A member whose disk is full takes no more entries. To an append it does not answer: an answer
-    // would make the leader send again at once, silence makes it wait for the next heartbeat.
+    // A member with a full disk drops appends without responding. A rejection would make the leader
+    // resend immediately, whereas no response makes it wait for the next heartbeat.
     const bool brings_entries =
         message->type == raft::MessageType::kAppend || message->type == raft::MessageType::kPropose;
     if (disk_is_full_ && brings_entries && !message->entries.empty()) {
@@ -194,7 +194,7 @@ void Member::respond(const raft::Message& message) {
 
 void Member::apply(const raft::Message& message) {
   for (const raft::Entry& entry : message.entries) {
-    if (entry.index > applied_) apply(entry);  // a snapshot may have brought it already
+    if (entry.index > applied_) apply(entry);  // a snapshot may already cover it
     if (!health_.ok()) return;
   }
   snapshot_if_due();
@@ -211,7 +211,7 @@ void Member::apply(const raft::Entry& entry) {
   bytes_since_ += entry.data.size();
   if (!entry.is_conf_change()) return;
   const auto change = raft::ConfChange::decode(entry.data.bytes());
-  BOOKSTORE_CHECK(change.has_value(), "entry ", entry.index, " was judged when it was proposed");
+  BOOKSTORE_CHECK(change.has_value(), "entry ", entry.index, " is not a valid configuration change");
   configuration_ = node_->apply_conf_change(*change);
 }
 
@@ -222,7 +222,8 @@ void Member::have_snapshot(const raft::Snapshot& snapshot) {
 }
 
 void Member::snapshot_if_due() {
-  // A new log has one snapshot: the second comes soon, lest all depend on a single file.
+  // A new log has only one snapshot. Take the second early, so that recovery does not depend on a
+  // single file.
   const raft::Index every = snapshot_at_ <= 1 ? std::min(kSecondSnapshot, config_.snapshot_every)
                                               : config_.snapshot_every;
   if (saving_ || applied_ < snapshot_at_ + every) return;
@@ -237,15 +238,15 @@ void Member::snapshot_if_due() {
 
 void Member::saved(const raft::SnapshotPtr& snapshot, const absl::Status& status) {
   saving_ = false;
-  // Nothing depends on it: the log is kept for longer, and the next one is tried in its time.
+  // A failed snapshot is harmless: the log is kept longer, and the next snapshot is taken when due.
   if (!status.ok()) return;
   const raft::Index needless = log_->saved(snapshot);
   prune_to_ = std::max(prune_to_, needless);
 }
 
-// A new commit index alone can be lost (raft/ready.h), and a sync for it would take half of the
-// disk from a single writer. It goes with the next write; by itself once there was none for a
-// while.
+// A change of only the commit index need not be durable (raft/ready.h), and syncing it would double
+// the syncs of a single sequential client. It is written with the next batch, or alone after an
+// idle period.
 bool Member::write_is_due() const {
   if (ticks_since_write_ > config_.raft.election_ticks) return !to_write_.empty();
   return std::any_of(to_write_.begin(), to_write_.end(), [this](const raft::Message& append) {
@@ -269,7 +270,7 @@ std::unique_ptr<const GroupLog::Write> Member::next_write() {
   write->prune_to = std::exchange(prune_to_, 0);
   write->pieces = std::exchange(pieces_, {});
   while (!to_write_.empty()) {
-    // A snapshot replaces the log, so it begins a write.
+    // A snapshot replaces the log, so it must be first in its batch.
     if (to_write_.front().snapshot != nullptr && !write->appends.empty()) break;
     write->appends.push_back(std::move(to_write_.front()));
     to_write_.pop_front();
@@ -295,13 +296,13 @@ void Member::written(const GroupLog::Write& write, const absl::Status& status) {
     respond(append);
   }
   pump();
-  // This write is durable, but the log may have no place for the next.
+  // This write is durable, but the log may have no space for the next one.
   if (health_.ok()) health_ = log_->wal().health();
 }
 
 void Member::install(const raft::Snapshot& snapshot) {
   if (snapshot.at.index <= applied_) return;
-  // Its bytes are a leader's, checked by their sum: another version of the machine, or a bug.
+  // The bytes passed the checksum, so a failure here means an incompatible version or a bug.
   if (!machine_.restore(snapshot.data.bytes())) return give_up(not_restored(snapshot));
   applied_ = snapshot.at.index;
   have_snapshot(snapshot);
@@ -312,7 +313,7 @@ absl::Status Member::not_restored(const raft::Snapshot& snapshot) const {
   const absl::Status refusal = machine_.refusal();
   if (!refusal.ok()) return refusal;
   return absl::DataLossError(absl::StrCat("the snapshot of entry ", snapshot.at.index,
-                                          " is whole, but not one that this version can read"));
+                                          " is intact, but this version cannot read it"));
 }
 
 void Member::give_up(const absl::Status& why) {
@@ -344,9 +345,9 @@ std::string Member::abstains_because() const {
   if (doubt->everybody_lost(node_->core().id(), config.voters)) {
     return absl::StrCat(why,
                         ", and so many other copies are damaged that no leader can be elected: ",
-                        "restore the directories of a majority from a copy");
+                        "restore the data directories of a majority from a backup");
   }
-  return absl::StrCat(why, "; it neither votes nor leads until a leader has brought them back");
+  return absl::StrCat(why, "; it neither votes nor campaigns until a leader has repaired its log");
 }
 
 }  // namespace bookstore::order_executor

@@ -13,45 +13,48 @@
 
 namespace bookstore::order_executor {
 
-// The replicated state machine, as the log drives it: the same entries in the same order give the
-// same bytes.
+// The interface of the replicated state machine that RaftDriver applies entries to. It must be
+// deterministic: the same entries in the same order produce the same encode() result.
 class StateMachine {
  public:
   virtual ~StateMachine() = default;
   virtual void apply(raft::Index index, std::string_view entry) = 0;
   virtual std::string encode() const = 0;
-  // False for bytes that encode() cannot have made; the state is then the old one.
+  // Replaces the state. Returns false, leaving the state unchanged, if `bytes` is not valid output
+  // of encode().
   virtual bool restore(std::string_view bytes) = 0;
-  // Not OK: the last entry, or the last state, is not one that this version can take, and the state
-  // is the one before it. The member goes no further: who skipped an entry would have another state
-  // than all others, and a snapshot of it would outlive the mistake.
+  // Returns an error if this version could not process the last entry or snapshot; the state is
+  // then unchanged. The driver stops permanently, because skipping an entry would make this member
+  // diverge, and its snapshots would preserve the divergence.
   virtual absl::Status refusal() const { return absl::OkStatus(); }
 };
 
-// One member of a group: the consensus core, its log and the state machine, driven by values. It
-// does what every Ready says, in its order (raft/ready.h): append and sync, send what that makes
-// true, apply. Clock, network and threads are the owner's:
+// Drives one Raft member: connects the consensus core, its storage and the state machine. It
+// processes every Ready in order (raft/ready.h): append and sync, send the messages that depend on
+// the write, apply. The owner (Replica) supplies the clock, the network and the threads:
 //
-//   core's thread   start, tick, step, propose, …; then take what is to be sent, and hand
-//                   next_write() to the disk's thread, next_save() to another
-//   disk's threads  write(), save(): these touch the disk and nothing of the core
-//   core's thread   written(), saved()
+//   core thread    start(), tick(), receive(), propose(), ...; then send take_messages(), and pass
+//                  next_write() to the disk thread and next_save() to another thread
+//   disk threads   write(), save(); these access only the disk, never the core
+//   core thread    written(), saved()
 //
-// One write and one save may be under way. Writes that wait meanwhile are made durable together,
-// with one sync. An error of the disk is final: health() says it, nothing is sent any more, and the
-// owner starts the process again.
+// At most one write and one save may be in flight. Appends that queue up meanwhile share one sync
+// (group commit). A failed log write is fatal: health() returns the error, no more messages are
+// sent, and the owner must restart the process. Not thread-safe, except as shown above.
 class Member {
  public:
   struct Config {
     raft::Options raft;
     GroupLog::Options log;
-    // Entries between two snapshots; after a large one at least as many bytes of them as it had: a
-    // long queue must not be written again and again (thesis §5.1.3).
+    // Entries between snapshots. After a large snapshot, the next one also waits for as many bytes
+    // of entries as that snapshot had, so that a long queue is not rewritten repeatedly (Raft
+    // thesis §5.1.3).
     raft::Index snapshot_every = 10'000;
     uint64_t chunk_bytes = 256 << 10;
     uint64_t snapshot_bytes_max = uint64_t{4} << 30;
-    // A piece of a snapshot without an answer for so long is sent again; after `silent_ticks`
-    // without any the transfer is given up and the core told.
+    // An unacknowledged snapshot chunk is resent after `resend_ticks`. After
+    // `transfer_timeout_ticks` without any acknowledgement, the transfer is aborted and reported to
+    // the core as failed.
     int resend_ticks = 10;
     int silent_ticks = 100;
   };
@@ -61,36 +64,41 @@ class Member {
     Content content;
   };
 
-  // `notes` gets what recovery has to say to an operator. The machine must be new.
+  // Recovers the log from `disk` and restores `state_machine`, which must be in its initial state.
+  // Appends recovery warnings for the operator to `notes`. `disk`, `state_machine` and `random`
+  // must outlive the driver.
   static absl::StatusOr<std::unique_ptr<Member>> start(Disk& disk, const Config& config,
                                                        StateMachine& machine, base::Random& random,
                                                        std::vector<std::string>& notes);
 
   void tick();
-  // What a peer sent; `from` must be known to be who it says it is.
+  // Processes a message from a peer. The caller must have authenticated `from`.
   raft::StepResult receive(raft::NodeId from, Content content);
-  // Through the leader, whoever that is.
+  // Proposes an entry. The Raft core of a follower may forward it to the leader.
   [[nodiscard]] raft::StepResult propose(std::string_view data);
-  // As the leader: one append of all of them, whose last has this id; the others' indexes stand
-  // before its own. Whether they are applied is known once the machine has applied an entry of that
-  // index: one of another term has taken its place. Nothing: this member takes no entries now.
+  // Appends `entries` as one batch with consecutive indexes and returns the id of the last one.
+  // Their outcome is known once an entry with that index has been applied: if its term differs,
+  // they were overwritten. Returns empty if this member is not the leader or accepts no entries
+  // now.
   std::optional<raft::EntryId> append(const std::vector<std::string>& entries);
   [[nodiscard]] raft::StepResult propose_conf_change(const raft::ConfChange& change);
   [[nodiscard]] raft::StepResult read_index(std::string_view context);
   void campaign();
   void transfer_leadership(raft::NodeId to);
-  // To whoever holds most of the log, if anybody answers.
+  // Transfers leadership to the active voter with the longest log, if there is one.
   void hand_over();
   void report_unreachable(raft::NodeId peer);
 
   std::vector<Letter> take_letters() { return std::exchange(letters_, {}); }
-  // The machine has applied what these reads have to see.
+  // Returns the ReadIndex requests whose index has been applied.
   std::vector<raft::ReadState> take_reads();
 
+  // Returns the next batch to pass to write(), or null if none is due or one is in flight.
   std::unique_ptr<const GroupLog::Write> next_write();
   absl::Status write(const GroupLog::Write& write) { return log_->write(write); }
   void written(const GroupLog::Write& write, const absl::Status& status);
 
+  // Returns the next snapshot to pass to save(), or null.
   raft::SnapshotPtr next_save() { return std::exchange(to_save_, nullptr); }
   absl::Status save(const raft::Snapshot& snapshot) { return log_->save(snapshot); }
   void saved(const raft::SnapshotPtr& snapshot, const absl::Status& status);
@@ -100,22 +108,24 @@ class Member {
   raft::Index applied() const { return applied_; }
   const raft::ConfState& configuration() const { return configuration_; }
   const absl::Status& health() const { return health_; }
-  // The term that this member leads in, once it has applied an entry of it: its state is then not
-  // older than what any leader before it has told. Nothing while it takes no entries.
+  // Returns the current term if this member is the leader and has applied an entry of that term, so
+  // that its state includes everything that earlier leaders committed. Empty while it accepts no
+  // entries.
   std::optional<raft::Term> leads() const;
-  // There is nobody else: a write may as well be done in place.
+  // Returns true if this is the only member, in which case the caller may write synchronously.
   bool alone() const;
-  // The disk is full: the log has its reserve left. Entries are refused and leadership is handed
-  // over until there is room again. Who is alone goes on with the reserve: its owner takes nothing
-  // new and finishes what was begun.
+  // Returns true if the disk is full and the log is using its reserve. Until space is available,
+  // the member drops entries and transfers leadership away. A single node keeps running on the
+  // reserve; its owner must reject new orders and only finish accepted ones.
   bool disk_is_full() const { return disk_is_full_; }
-  // There may be room: the next write tries to set the reserve aside again.
+  // Makes the next write try to reallocate the reserve. Call when space may be available again.
   void try_reserve() { ticks_full_ = config_.raft.election_ticks + 1; }
-  // It takes part no more, whatever its disk does: health() says why from now on.
+  // Stops participating permanently. health() returns `reason` from then on.
   void give_up(const absl::Status& why);
-  // What the log has written so far, as of the last write that ended.
+  // Returns the WAL counters as of the last completed write.
   const Wal::Counters& written_so_far() const { return counters_; }
-  // Why this member does not take part, for a person; empty when it does.
+  // Returns a message that explains why this member neither votes nor campaigns, or an empty string
+  // if it participates.
   std::string abstains_because() const;
 
  private:
@@ -128,7 +138,7 @@ class Member {
   Member(const Config& config, StateMachine& machine) : config_(config), machine_(machine) {}
   absl::Status begin(Disk& disk, base::Random& random, std::vector<std::string>& notes);
   bool takes_entries() const;
-  // Whatever the core wants done, until it wants nothing.
+  // Processes Ready structs until the core has none left.
   void pump();
   void dispatch(raft::Message message);
   void apply(const raft::Message& message);
@@ -157,26 +167,26 @@ class Member {
 
   std::vector<Letter> letters_;
   std::vector<raft::ReadState> reads_;
-  std::deque<raft::Message> to_write_;  // kStorageAppend, in order
+  std::deque<raft::Message> to_write_;  // kStorageAppend messages, in order
   bool writing_ = false;
   int ticks_writing_ = 0;
   int ticks_since_write_ = 0;
-  raft::HardState written_;  // the newest
+  raft::HardState written_;  // last hard state written
   Wal::Counters counters_;
 
   raft::Index applied_ = 0;
-  raft::Term applied_term_ = 0;  // of the last entry applied since the start
+  raft::Term applied_term_ = 0;  // term of the last entry applied since startup
   raft::ConfState configuration_;
-  raft::Index snapshot_at_ = 0;  // the last one made, durable or not
-  size_t snapshot_bytes_ = 0;    // its size
-  size_t bytes_since_ = 0;       // of entries applied after it
+  raft::Index snapshot_at_ = 0;  // index of the last snapshot taken, durable or not
+  size_t snapshot_bytes_ = 0;  // size of that snapshot
+  size_t bytes_since_ = 0;  // entry bytes applied since that snapshot
   raft::SnapshotPtr to_save_;
   bool saving_ = false;
   raft::Index prune_to_ = 0;
 
   std::map<raft::NodeId, Transfer> transfers_;
   std::unique_ptr<SnapshotReceiver> receiver_;
-  std::vector<SnapshotChunk> pieces_;  // that it took and the disk has not
+  std::vector<SnapshotChunk> pieces_;  // received but not yet written to disk
 };
 
 }  // namespace bookstore::order_executor

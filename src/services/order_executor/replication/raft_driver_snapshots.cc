@@ -1,4 +1,5 @@
-// Snapshots between members, in pieces: the core sees a message that arrived, or one that did not.
+// Chunked snapshot transfer for RaftDriver. The Raft core sees only a complete snapshot message or
+// a failed transfer.
 #include "base/check.h"
 #include "order_executor/replication/raft_driver.h"
 #include "raft/codec.h"
@@ -39,7 +40,7 @@ void Member::tick_transfers() {
 }
 
 raft::StepResult Member::receive_chunk(raft::NodeId from, const SnapshotChunk& chunk) {
-  // A leader that was deposed need not go on.
+  // Ignore chunks from a deposed leader.
   if (chunk.term < node_->core().term()) return raft::StepResult::kOk;
   const auto answer = receiver_->on_chunk(chunk);
   if (!answer) return raft::StepResult::kMalformed;

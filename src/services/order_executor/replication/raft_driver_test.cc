@@ -1,4 +1,5 @@
-// Three members and their disks: what damage to some copies does to the group, and what to all.
+// Tests a three-member cluster on simulated disks: log corruption, full disks and snapshot
+// transfer.
 #include "order_executor/replication/raft_driver.h"
 
 #include <gmock/gmock.h>
@@ -33,7 +34,7 @@ class ThreeMembers : public testing::Test {
     SimulatedDisk disk;
     base::SeededRandom random;
     std::unique_ptr<Words> machine;
-    std::unique_ptr<Member> member;  // null: down
+    std::unique_ptr<Member> member;  // null while stopped
   };
 
   ThreeMembers() {
@@ -63,7 +64,7 @@ class ThreeMembers : public testing::Test {
     nodes_.at(id).disk.flip(segment_name(1), kSegmentHeaderSize + 20);
   }
 
-  // Pieces of snapshots that were sent to anybody.
+  // Returns the number of snapshot chunks sent to any member.
   int pieces() const { return pieces_; }
 
   Member::Config config_;
@@ -83,7 +84,8 @@ class ThreeMembers : public testing::Test {
     return true;
   }
 
-  // Ticks, writes and letters until `done`; false when it takes too long.
+  // Runs ticks, writes and message delivery until `done` returns true. Returns false after 500
+  // ticks.
   bool run_until(const std::function<bool()>& done) {
     for (int tick = 0; tick < 500; ++tick) {
       for (auto& [id, node] : nodes_) {
@@ -125,7 +127,7 @@ class ThreeMembers : public testing::Test {
   int pieces_ = 0;
 };
 
-TEST_F(ThreeMembers, ADamagedCopyOfCommittedEntriesIsMadeGoodByTheOthers) {
+TEST_F(ThreeMembers, CorruptLogIsRepairedFromLeader) {
   ASSERT_TRUE(run_until([&] { return leader() != raft::kNobody; }));
   const raft::NodeId leads = leader();
   const raft::NodeId damaged = leads % 3 + 1;
@@ -135,17 +137,17 @@ TEST_F(ThreeMembers, ADamagedCopyOfCommittedEntriesIsMadeGoodByTheOthers) {
   stop(damaged);
   damage(damaged);
   start(damaged);
-  EXPECT_THAT(member(damaged).abstains_because(), HasSubstr("it neither votes nor leads"));
-  // Nobody proposes anything meanwhile.
+  EXPECT_THAT(member(damaged).abstains_because(), HasSubstr("it neither votes nor campaigns"));
+  // The repair must complete without any new proposals.
   ASSERT_TRUE(run_until([&] { return member(damaged).abstains_because().empty(); }));
   ASSERT_TRUE(run_until([&] { return says("one two "); }));
-  EXPECT_EQ(leader(), leads) << "it has deposed nobody";
-  // It counts again: with it alone the group goes on.
+  EXPECT_EQ(leader(), leads) << "the repair must not cause a leader change";
+  // The repaired member votes again, so the cluster survives the loss of the leader.
   stop(leads);
   ASSERT_TRUE(run_until([&] { return leader() != raft::kNobody; }));
 }
 
-TEST_F(ThreeMembers, ADamagedCopyHelpsNobodyIntoOffice) {
+TEST_F(ThreeMembers, MemberWithCorruptLogDoesNotVote) {
   ASSERT_TRUE(run_until([&] { return leader() != raft::kNobody; }));
   const raft::NodeId leads = leader();
   const raft::NodeId damaged = leads % 3 + 1;
@@ -161,7 +163,7 @@ TEST_F(ThreeMembers, ADamagedCopyHelpsNobodyIntoOffice) {
   EXPECT_TRUE(run_until([&] { return member(damaged).abstains_because().empty(); }));
 }
 
-TEST_F(ThreeMembers, DamageInEveryCopyIsAHaltThatSaysWhatToDo) {
+TEST_F(ThreeMembers, CorruptionOnAllMembersHaltsWithRestoreInstructions) {
   ASSERT_TRUE(run_until([&] { return leader() != raft::kNobody; }));
   EXPECT_EQ(member(leader()).propose("one"), raft::StepResult::kOk);
   ASSERT_TRUE(run_until([&] { return says("one "); }));
@@ -170,12 +172,12 @@ TEST_F(ThreeMembers, DamageInEveryCopyIsAHaltThatSaysWhatToDo) {
   EXPECT_FALSE(run_until([&] { return leader() != raft::kNobody; }));
   for (raft::NodeId id = 1; id <= 3; ++id) {
     EXPECT_TRUE(member(id).health().ok());
-    EXPECT_THAT(member(id).abstains_because(), HasSubstr("restore the directories of a majority"));
+    EXPECT_THAT(member(id).abstains_because(), HasSubstr("restore the data directories of a majority"));
     EXPECT_EQ(member(id).propose("two"), raft::StepResult::kProposalDropped);
   }
 }
 
-TEST_F(ThreeMembers, ALeaderWhoseDiskIsFullHandsOverAndTakesPartAgainWhenThereIsRoom) {
+TEST_F(ThreeMembers, LeaderWithFullDiskTransfersLeadershipAndRejoinsLater) {
   ASSERT_TRUE(run_until([&] { return leader() != raft::kNobody; }));
   const raft::NodeId full = leader();
   std::string text;
@@ -195,7 +197,8 @@ TEST_F(ThreeMembers, ALeaderWhoseDiskIsFullHandsOverAndTakesPartAgainWhenThereIs
 
 class FarBehind : public ThreeMembers {
  protected:
-  // The leader's log no longer has what the member lacks: it is sent a snapshot of 100 pieces.
+  // Compacts the leader's log past a stopped member, which then needs a snapshot of about 100
+  // chunks.
   void SetUp() override {
     config_.snapshot_every = 50;
     config_.chunk_bytes = 100;
@@ -217,7 +220,7 @@ class FarBehind : public ThreeMembers {
   std::string text_;
 };
 
-TEST_F(FarBehind, WhoDiesAtEachTenthOfASnapshotIsSentOnePieceAgain) {
+TEST_F(FarBehind, SnapshotTransferResumesAfterEachCrash) {
   start(behind_);
   int deaths = 0;
   for (int next = 10; next < 100; next += 10) {

@@ -12,11 +12,11 @@
 namespace bookstore::order_executor {
 namespace {
 
-// The longest that an entry waits for the one before it: for the log's disk or the other members.
+// The longest that a proposal is held back while the previous append is being synced or replicated.
 constexpr base::DurationMs kTogetherMs = 10;
-constexpr base::DurationMs kOursMs = 20;  // between two appends, where nobody waits for the second
+constexpr base::DurationMs kOursMs = 20;  // minimum gap before an append that no client waits for
 
-constexpr char kForgotten[] = "the order was finished and forgotten just now";
+constexpr char kForgotten[] = "the order has just finished and been removed from the executor";
 
 std::optional<base::DurableWrite> write_of(const Command& command) {
   using base::DurableWrite;
@@ -24,7 +24,7 @@ std::optional<base::DurableWrite> write_of(const Command& command) {
   if (std::holds_alternative<Begin>(command)) return DurableWrite::kBeginEntry;
   if (std::holds_alternative<Decide>(command)) return DurableWrite::kDecideEntry;
   if (std::holds_alternative<Finish>(command)) return DurableWrite::kFinishEntry;
-  if (std::holds_alternative<Park>(command)) return DurableWrite::kParkEntry;
+  if (std::holds_alternative<Park>(command)) return DurableWrite::kNeedsAttentionEntry;
   if (std::holds_alternative<Resume>(command)) return DurableWrite::kResumeEntry;
   if (std::holds_alternative<Fail>(command)) return DurableWrite::kFailEntry;
   if (std::holds_alternative<Retire>(command)) return DurableWrite::kRetireEntry;
@@ -47,7 +47,7 @@ absl::StatusOr<std::unique_ptr<Replica>> Replica::start(Disk& disk, const Config
       replica->written(*write, replica->write(*write), now_ms);
     }
     BOOKSTORE_RETURN_IF_ERROR(replica->health());
-    // A group that has shrunk to one whose log was damaged before.
+    // The cluster shrank to a single member whose log was already corrupt.
     if (!replica->leading()) return absl::DataLossError(replica->member_->abstains_because());
   }
   return replica;
@@ -57,7 +57,7 @@ void Replica::apply(raft::Index index, std::string_view bytes) {
   auto entry = decode_entry(bytes);
   if (!entry) {
     unreadable_ = absl::DataLossError(
-        absl::StrCat("entry ", index, " of the order log is not one that this version can read"));
+        absl::StrCat("entry ", index, " of the order log cannot be read by this version"));
     return;
   }
   if (const auto* raise = std::get_if<Raise>(&entry->command)) {
@@ -90,13 +90,13 @@ void Replica::settle(base::SteadyMs now_ms) {
   for (Committed& committed : std::exchange(applied_, {})) {
     if (leading_) follow(committed);
     answer(committed);
-    // Somebody's entry may have given the coordinator something to do.
+    // A client's entry may have created work for the coordinator.
     wake_at_ms_ = 0;
   }
   answer_lost(health().ok() ? member_->applied() : raft::kEveryIndex);
   answer_group_changes();
   answer_reads();
-  // Entries of a coordinator before this one, of the same term, must have had their effect.
+  // Wait until the entries of an earlier coordinator in the same term have been applied.
   const bool all_applied = member_->applied() == member_->node().core().log().last_index();
   if (term && !leading_ && all_applied && health().ok()) lead(*term, now_ms);
 }
@@ -112,10 +112,10 @@ base::SteadyMs Replica::wake_at_ms() const {
   return proposals_.empty() ? wake_at_ms_ : std::min(wake_at_ms_, append_due_ms());
 }
 
-// Each append costs every member a sync and a message, whatever is in it. So while one is on its
-// way, what comes waits and goes with the next, as small segments do in TCP (RFC 896); and entries
-// of the coordinator, for which nobody waits, go with somebody's where there are many. An order
-// that is alone waits for nothing.
+// Each append costs every member a sync and a message, regardless of its size. While one append is
+// in flight, new proposals are therefore batched for the next, as in Nagle's algorithm (RFC 896).
+// The coordinator's own entries, which no client waits for, are delayed longer so that under load
+// they join a client's batch. An order on an idle cluster is appended immediately.
 base::SteadyMs Replica::append_due_ms() const {
   const bool only_ours = std::none_of(proposals_.begin(), proposals_.end(),
                                       [](const Proposal& proposal) { return bool(proposal.done); });
@@ -134,7 +134,8 @@ void Replica::append(base::SteadyMs now_ms) {
   }
   const auto last = leading_ ? member_->append(entries) : std::nullopt;
   if (!last) {
-    // The coordinator counts on its proposals: the next one finds out anew what is to be done.
+    // The coordinator assumes that its proposals are appended. Discard it; the next one starts from
+    // the applied state.
     leading_.reset();
     for (const Proposal& proposal : batch) {
       if (proposal.done) proposal.done(nullptr);
@@ -148,7 +149,7 @@ void Replica::append(base::SteadyMs now_ms) {
   appended_ms_ = now_ms;
 }
 
-// An entry of a later leader may stand in the place of the one that was waited for.
+// An entry of a later leader may have replaced the awaited entry, so compare the terms.
 void Replica::answer(const Committed& committed) {
   answer_lost(committed.index - 1);
   if (waiting_.empty() || waiting_.front().at.index != committed.index) return;
@@ -164,7 +165,7 @@ void Replica::answer_lost(raft::Index until) {
     const OnApplied done = std::move(waiting_.front().done);
     waiting_.pop_front();
     if (!done) continue;
-    done(health().ok() ? absl::UnavailableError("another leader was elected: ask by id")
+    done(health().ok() ? absl::UnavailableError("the leader changed; query the order by id")
                        : health());
   }
 }
@@ -172,7 +173,7 @@ void Replica::answer_lost(raft::Index until) {
 void Replica::submit(Submit submit, bool disk_full, Done<Submitted> done, base::SteadyMs now_ms) {
   if (!leading()) return done(Submitted{Outcome::kNotLeader, {}, ""});
   if (const auto known = machine_.find(submit.id)) {
-    // One with a later accept_before is an entry all the same: the id is kept for longer.
+    // A resubmission with a later accept_before still needs an entry, to extend the id's retention.
     const bool keeps_longer = submit.accept_before_ms > machine_.accept_before_ms(submit.id);
     if (!keeps_longer) return tell_known(submit.id, std::move(done), now_ms);
   } else if (disk_full) {
@@ -186,8 +187,8 @@ void Replica::submit(Submit submit, bool disk_full, Done<Submitted> done, base::
        }});
 }
 
-// Others may have applied more than this member by now, and told it: nobody is told less
-// afterwards.
+// Uses ReadIndex because another member may have applied more and already reported it. A client
+// must never see an older state afterwards.
 void Replica::tell_known(const base::OrderId& id, Done<Submitted> done, base::SteadyMs now_ms) {
   read(
       [this, id, done = std::move(done)](const absl::Status& current) {
@@ -201,14 +202,15 @@ void Replica::tell_known(const base::OrderId& id, Done<Submitted> done, base::St
 
 absl::StatusOr<Replica::Submitted> Replica::answer_of(const Committed& committed) {
   const base::OrderId& id = std::get<Submit>(committed.entry.command).id;
-  // After a while without the others, the order's whole life may have been applied at once.
+  // After a partition, the order's entire lifecycle may have been applied in one batch.
   const auto known = machine_.find(id);
   const bool had_it = committed.applied.verdict == Verdict::kApplied ||
                       committed.applied.verdict == Verdict::kKnown;
   if (had_it && !known) return absl::UnavailableError(kForgotten);
   switch (committed.applied.verdict) {
     case Verdict::kApplied: {
-      // Deposed meanwhile, it has accepted the order all the same: its entry is committed.
+      // The entry is committed, so the order is accepted even if this member has since been
+      // deposed.
       std::string clock = known->clock;
       if (leading_) clock = leading_->clocks.tick(*machine_.order(id), "send Submit reply");
       if (leading_) leading_->clocks.rest(id);
@@ -225,7 +227,7 @@ absl::StatusOr<Replica::Submitted> Replica::answer_of(const Committed& committed
       break;
   }
   BOOKSTORE_CHECK(false,
-                  "a Submit has no such verdict: ", static_cast<int>(committed.applied.verdict));
+                  "unexpected verdict for a Submit: ", static_cast<int>(committed.applied.verdict));
 }
 
 void Replica::administer(Planner plan, const base::OrderId& id, Done<AdminAnswer> done) {
@@ -233,7 +235,7 @@ void Replica::administer(Planner plan, const base::OrderId& id, Done<AdminAnswer
   Plan planned = plan(machine_, id);
   if (const auto* refusal = std::get_if<Refusal>(&planned)) return done(refuse(id, *refusal));
   Command& command = std::get<Command>(planned);
-  add_clock(command);  // a person's decision is an event, too
+  add_clock(command);  // an operator's decision is also a causal event
   proposals_.push_back(
       {std::move(command), [this, plan, id, done](absl::StatusOr<const Committed*> entry) {
          if (!entry.ok()) return done(entry.status());
@@ -243,8 +245,7 @@ void Replica::administer(Planner plan, const base::OrderId& id, Done<AdminAnswer
            if (!known) return done(absl::UnavailableError(kForgotten));
            return done(AdminAnswer{AdminAnswer::Outcome::kDone, {}, *known});
          }
-         // An entry in front of ours changed the order: asked again about what it
-         // is now.
+         // An earlier entry changed the order. Plan again from its new state.
          administer(plan, id, done);
        }});
 }

@@ -21,121 +21,128 @@
 
 namespace bookstore::order_executor {
 
-// An entry that the machine has applied.
+// A log entry that the state machine has applied, with the result.
 struct Committed {
   uint64_t index = 0;
   Entry entry;
   Applied applied;
 };
 
-// An executor: a member of the group, the orders that its log makes, who waits for which entry,
-// and, while it leads, the coordinator that executes them. Values in, values out: clock, disk,
-// network and participants are the owner's. One thread, but for write() and save() (raft_driver.h).
+// One replica of the order executor: a RaftDriver, the order state machine, the requests that wait
+// for log entries and, on the leader, the two-phase commit coordinator. The owner (Node, or the
+// simulator) supplies the clock, disk, network and participants:
 //
-//   submit(), administer(), on_reply(), …    what happened
-//   step()                                   all of it becomes one append to the log
-//   take_work()                              calls and letters that may leave at once
-//   next_write() → write() → written()       one sync; then entries are applied, and who waits for
-//                                            them is answered
-//   take_work()                              what they did to orders
+//   submit(), administer(), on_reply(), ...   queue proposals
+//   step()                                    appends the queued proposals as one batch
+//   take_work()                               returns calls and messages that can be sent now
+//   next_write(), write(), written()          syncs once, applies entries and runs callbacks
+//   take_work()                               returns the resulting state transitions
 //
-// It coordinates from the first entry of its own term that it has applied, with a coordinator that
-// is made anew from applied state, until it leads no more.
+// A leader starts coordinating once it has applied an entry of its own term, with a coordinator
+// rebuilt from the applied state, and stops when it loses leadership. Not thread-safe, except for
+// write() and save() (see raft_driver.h). All `now_ms` parameters are steady-clock time.
 class Replica final : private StateMachine {
  public:
   struct Config {
     Member::Config member = {.raft = {.id = 1}};
     TwoPhase::Config two_phase;
-    std::optional<Configure> queue;  // proposed by a leader that finds another
-    std::string boot;                // see TimeKeeper
-    // The group's format does not rise above it while this member belongs to the group: less than
-    // it can read keeps the way back to an older version open.
+    std::optional<Configure> queue;  // the leader proposes these settings if they differ
+    std::string boot;  // boot id; see ClusterClock
+    // The cluster's format is not raised above this while this member belongs to it. A value below
+    // kFormat keeps a rollback to an older version possible.
     uint32_t agrees_to = kFormat;
-    std::string version;  // this one, for members that are too old
+    std::string version;  // this executor's version, reported to members that are too old
   };
 
   enum class Outcome { kAccepted, kKnown, kNotLeader, kQueueFull, kExpired, kDiskFull };
   struct Submitted {
     Outcome outcome = Outcome::kNotLeader;
     Known known;        // kAccepted, kKnown
-    std::string clock;  // after the reply's send event; kAccepted only
+    std::string clock;  // vector clock after the reply's send event; kAccepted only
   };
   struct AdminAnswer {
     enum class Outcome { kDone, kRefused, kUnknownOrder, kNotLeader };
     Outcome outcome = Outcome::kNotLeader;
-    Refusal refusal;  // unless done
-    Known known;      // kDone, kRefused: as the order is now
+    Refusal refusal;  // unless kDone
+    Known known;  // the order's current state; kDone and kRejected only
   };
-  // Called once, in this call or a later one. An error: nobody knows whether it was done.
+  // A callback that runs exactly once, possibly before the call returns. An error status means that
+  // the outcome is unknown.
   template <class Answer>
   using Done = std::function<void(absl::StatusOr<Answer>)>;
 
-  // The directory is a member's: see adopt() and GroupLog::found(). The only member of its group
-  // leads when this returns. `notes` gets what recovery has to say to an operator.
+  // Recovers a replica from `disk`, which must be bootstrapped (storage/bootstrap.h) or belong to a
+  // member that will join a cluster. A single node is the leader when this returns. Appends
+  // recovery warnings for the operator to `notes`.
   static absl::StatusOr<std::unique_ptr<Replica>> start(Disk& disk, const Config& config,
                                                         base::Random& random, base::SteadyMs now_ms,
                                                         std::vector<std::string>& notes);
 
-  // `disk_full`: orders that are not known yet are refused.
+  // Proposes an order. If `disk_full` is true, orders that are not already known are rejected.
   void submit(Submit submit, bool disk_full, Done<Submitted> done, base::SteadyMs now_ms);
-  // What an operator asks (admin_commands.h).
+  // Plans an operator command (admin_commands.h). administer() proposes the resulting command.
   using Planner = Plan (*)(const OrderMachine&, const base::OrderId&);
   void administer(Planner plan, const base::OrderId& id, Done<AdminAnswer> done);
   std::optional<OrderDetail> describe(const base::OrderId& id, base::SteadyMs now_ms) const;
 
-  // To a call of Work, once: `coordinator` is its own. An error: nobody knows what the call did.
+  // Delivers the result of a call from take_work(), exactly once. `coordinator` is the value that
+  // came with the call. An error status means that the call's effect is unknown.
   void on_reply(const Send& send, uint64_t coordinator,
                 const absl::StatusOr<std::vector<ClockedAnswer>>& reply, base::SteadyMs now_ms);
-  // The terminal rows of these orders are durable.
+  // Reports that the terminal rows of these orders are durable in the database.
   void on_projected(const std::vector<RetiredOrder>& orders);
   void on_database_time(base::WallMs database_ms, base::WallMs wall_ms, base::SteadyMs now_ms);
 
-  // For a group of several: time passes for elections, and what a peer sent, after what it told
-  // with it.
+  // Cluster inputs. tick() advances the election and heartbeat timers. For each delivery from a
+  // peer, call receive_metadata() first and then receive() per message.
   void tick(base::SteadyMs now_ms);
   void hear(raft::NodeId from, const Tidings& tidings, base::SteadyMs now_ms);
   void receive(raft::NodeId from, Member::Content content, base::SteadyMs now_ms);
-  // To go with every letter. Time only from a leader that knows what has passed.
+  // Returns the metadata to send with every message. It includes the time only on a leader whose
+  // clock is synchronised.
   Tidings tidings(base::SteadyMs now_ms) const;
   void unreachable(raft::NodeId peer) { member_->report_unreachable(peer); }
 
-  // `done` runs once the machine has whatever was answered anywhere before this call (ReadIndex,
-  // thesis §6.4). An error: nobody leads, as far as this member knows, or it was not in time.
+  // Runs `done` once the state machine reflects every response that any member sent before this
+  // call (ReadIndex, Raft thesis §6.4). Fails if no leader is known, too many reads are pending, or
+  // the read times out.
   void read(std::function<void(const absl::Status&)> done, base::SteadyMs now_ms);
-  // What an operator asks about the group; done once it is applied.
-  void change_group(GroupChange change, raft::NodeId id, Done<AdminAnswer> done,
+  // Changes the membership or transfers leadership. `done` runs when the change has been applied or
+  // the transfer has started.
+  void change_group(ClusterChange change, raft::NodeId id, Done<AdminAnswer> done,
                     base::SteadyMs now_ms);
-  // The queue's settings, as `edit` changes them; empty: this member does not lead.
+  // Applies `edit` to the queue settings and replicates them. `done` receives the new settings, or
+  // empty if this member is not the leader.
   void configure(const std::function<void(Configure&)>& edit, Done<std::optional<Configure>> done);
-  // The process ends: somebody else should lead.
+  // Starts a leader transfer to the best voter, for example before shutdown.
   void hand_over(base::SteadyMs now_ms);
-  // Nobody waits for anything any more: whoever does is told that nobody knows.
+  // Completes all pending requests at shutdown. Those already in the log get an unknown outcome.
   void abandon();
-  // Who still waits for an entry.
+  // Returns true if any entry appended by this member has not been applied yet.
   bool anybody_waits() const { return !waiting_.empty() || !group_changes_.empty(); }
-  // Heard of a moment ago.
+  // Returns true if a message from `peer` arrived recently.
   bool answers(raft::NodeId peer, base::SteadyMs now_ms) const;
 
   void step(base::SteadyMs now_ms);
-  // When to step() again although nothing happens.
+  // Returns the time at which step() must run next if no other event occurs.
   base::SteadyMs wake_at_ms() const;
 
   struct OutgoingList {
     Send send;
     OutgoingCall call;
-    uint64_t coordinator = 0;  // who asks
+    uint64_t coordinator = 0;  // id of the coordinator instance that made the call
   };
   struct Work {
     std::vector<OutgoingList> calls;
     std::vector<Member::Letter> letters;
-    // Of a new leader: every order that is not retired, as it is now. What the leader before it did
-    // not project is projected now.
+    // Set by a new leader: the current state of every unretired order, so that transitions which
+    // the previous leader did not project are projected now.
     std::vector<Transition> unretired;
-    std::vector<Transition> transitions;  // in the order of the log
-    std::vector<OrderHistory> histories;  // of orders that ended, wait or were parked
+    std::vector<Transition> transitions;  // in log order
+    std::vector<OrderHistory> histories;  // of orders that ended, are waiting or need attention
   };
   Work take_work();
-  // Histories of all orders, before the process ends.
+  // Makes the histories of all orders available to take_work(). Call before shutdown.
   void rest_all();
 
   std::unique_ptr<const GroupLog::Write> next_write() { return member_->next_write(); }
@@ -148,9 +155,10 @@ class Replica final : private StateMachine {
     member_->saved(snapshot, status);
   }
 
-  // It coordinates, and no participant knows a newer leader.
+  // Returns true if this member is healthy, is coordinating and has not been fenced off by a
+  // participant.
   bool leading() const { return health().ok() && leading_ && !leading_->two_phase.fenced_off(); }
-  // It coordinates, whatever participants say.
+  // Returns true if this member has a coordinator, even if it has been fenced off.
   bool coordinates() const { return leading_.has_value(); }
   bool fenced_off() const { return leading_ && leading_->two_phase.fenced_off(); }
   bool paused(Participant participant) const {
@@ -160,47 +168,51 @@ class Replica final : private StateMachine {
   uint64_t parked() const { return leading_ ? leading_->parked : 0; }
   uint64_t clocks_lost() const { return leading_ ? leading_->clocks.lost() : 0; }
   const OrderMachine& machine() const { return machine_; }
-  // The group's format is one that this version cannot read: it takes no part, and says this.
+  // Returns an error message if this version cannot read the cluster's format, in which case the
+  // member does not participate. Empty otherwise.
   const std::string& outdated() const { return outdated_; }
-  // What the group writes; 0: it has not told this member anything yet.
+  // Returns the format that the cluster writes, or 0 if this member has applied nothing yet.
   uint32_t format() const;
-  // The newest format that a member reads, in its own words; 0: it has said nothing yet.
+  // Returns the newest format that `member` has reported it can read, or 0 if it has not reported
+  // one.
   uint32_t reads(raft::NodeId member) const;
   const StateCheck& states() const { return states_; }
-  // Members whose state was last seen to be another than the majority's, and how often one was.
+  // Returns the members whose state hash last differed from the majority's. mismatches_found()
+  // counts all such detections.
   const std::map<raft::NodeId, StateCheck::Difference>& differences() const { return differ_; }
   uint64_t differences_found() const { return differences_found_; }
-  // Ours is such a one: health() says so, and the next start must not go on from it.
+  // Returns true if this member's own state diverged. health() then fails, and the next start must
+  // discard the state.
   bool state_is_wrong() const { return state_is_wrong_; }
   const Member& member() const { return *member_; }
-  // What should be left beside the log for the next leader, if that has changed; once.
+  // Returns the clock checkpoint to store next to the log, once per change.
   std::optional<TimeKeeper::Mark> take_mark();
-  // Space for the log's reserve may be there again.
+  // Retries allocating the log's reserve; call when disk space may be available again.
   void try_reserve() { member_->try_reserve(); }
   const TimeKeeper& time() const { return time_; }
-  // Not OK: nothing is written any more until the process starts again.
+  // After an error, nothing is written until the process restarts.
   const absl::Status& health() const { return member_->health(); }
 
  private:
-  // An entry that was applied, or null: it was not appended.
+  // Receives the applied entry, or null if the proposal was never appended.
   using OnApplied = Done<const Committed*>;
   struct Proposal {
     Command command;
-    OnApplied done;  // null for our own
+    OnApplied done;  // null for the replica's own proposals
   };
   struct Waiting {
     raft::EntryId at;
     OnApplied done;
   };
-  // What a leader has, made anew with each term, and when it takes entries again in the same term:
-  // after leadership was handed to somebody who did not take it, or a disk that was full.
+  // Leader-only state. Recreated for each term, and within a term when the leader accepts entries
+  // again after a failed leader transfer or a full disk.
   struct Leading {
     uint64_t term;
-    uint64_t coordinator;  // its number
+    uint64_t coordinator;  // id of this coordinator instance
     TwoPhase two_phase;
     OrderClocks clocks;
     uint64_t parked = 0;
-    bool raises = false;  // the group's format: proposed
+    bool raises = false;  // a format upgrade has been proposed
   };
 
   struct Read {
@@ -222,7 +234,8 @@ class Replica final : private StateMachine {
 
   base::SteadyMs append_due_ms() const;
   void append(base::SteadyMs now_ms);
-  // After whatever may have applied entries or changed the role.
+  // Runs callbacks and updates the leader state. Call after anything that may have applied entries
+  // or changed the role.
   void settle(base::SteadyMs now_ms);
   void answer(const Committed& committed);
   void answer_lost(raft::Index until);
@@ -251,20 +264,20 @@ class Replica final : private StateMachine {
   const Config config_;
   std::unique_ptr<Member> member_;
   OrderMachine machine_;
-  absl::Status unreadable_;          // an entry or a state of a later version
-  std::vector<Committed> applied_;   // since the last settle(), if anybody cares
-  std::vector<Proposal> proposals_;  // of the next append
-  std::deque<Waiting> waiting_;      // by index: entries of ours that are not applied yet
+  absl::Status unreadable_;  // set by an entry or snapshot from a newer version
+  std::vector<Committed> applied_;  // since the last process_applied(); only if needed
+  std::vector<Proposal> proposals_;  // for the next append
+  std::deque<Waiting> waiting_;  // this member's unapplied entries, by index
   std::optional<Leading> leading_;
-  uint64_t coordinators_ = 0;  // since the start
-  uint64_t led_term_ = 0;      // the last, and how often a coordinator began in it
+  uint64_t coordinators_ = 0;  // coordinator instances since startup
+  uint64_t led_term_ = 0;  // last term led, and the number of coordinators started in it
   uint64_t beginnings_ = 0;
 
-  const uint64_t life_;  // tells our reads from those of an earlier start
+  const uint64_t life_;  // distinguishes this process's reads from those before a restart
   uint64_t reads_asked_ = 0;
   std::map<uint64_t, Read> reads_;
   std::deque<Waiting> group_changes_;
-  raft::Index group_changed_at_ = 0;  // the last change that this leader proposed
+  raft::Index group_changed_at_ = 0;  // index of the last change that this leader proposed
   std::map<raft::NodeId, base::SteadyMs> heard_ms_;
   std::map<raft::NodeId, Formats> formats_;
   std::string outdated_;
@@ -274,9 +287,10 @@ class Replica final : private StateMachine {
   uint64_t differences_found_ = 0;
   bool state_is_wrong_ = false;
   TimeKeeper time_;
-  std::optional<TimeKeeper::Mark> mark_;  // the last that was left beside the log
+  std::optional<TimeKeeper::Mark> mark_;  // the last one stored next to the log
   base::SteadyMs wake_at_ms_ = 0;
-  base::SteadyMs appended_ms_ = INT64_MIN / 2;  // when replicated time last moved
+  // time of the last append, which advances replicated time
+  base::SteadyMs appended_ms_ = INT64_MIN / 2;
   Work work_;
 };
 

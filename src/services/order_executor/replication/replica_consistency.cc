@@ -1,5 +1,5 @@
-// What members must agree on beside their log: the format that they write, and the state that it
-// gives them (docs/adr/0043).
+// The parts of Replica that keep members consistent beyond the log: format negotiation and the
+// state hash check (docs/adr/0043).
 #include <algorithm>
 
 #include "base/status.h"
@@ -8,7 +8,8 @@
 namespace bookstore::order_executor {
 namespace {
 
-// Each comparison costs a hash at every member, so this is about what a letter more weighs.
+// Each check costs one hash per member, so at this interval it costs about as much as one extra
+// message.
 constexpr base::DurationMs kCompareEveryMs = 1'000;
 
 }  // namespace
@@ -75,7 +76,8 @@ void Replica::judge_states() {
   }
 }
 
-// Once everybody reads more than the group writes. Who is silent may be an older version by now.
+// Proposes a format upgrade once every member allows a newer format. An unresponsive member blocks
+// the upgrade, because it may have been downgraded.
 void Replica::raise_format(base::SteadyMs now_ms) {
   if (leading_->raises || machine_.format() >= config_.agrees_to) return;
   uint32_t common = config_.agrees_to;

@@ -1,4 +1,4 @@
-// What a leader does and nobody else: it executes orders.
+// The leader-only part of Replica, which executes orders through two-phase commit.
 #include <algorithm>
 #include <iterator>
 
@@ -9,7 +9,7 @@
 namespace bookstore::order_executor {
 namespace {
 
-// While something waits for replicated time.
+// Interval of AdvanceTime entries while finished ids are waiting to expire.
 constexpr base::DurationMs kTimeEntryMs = 1'000;
 
 std::string_view method_of(Call call) {
@@ -24,7 +24,7 @@ std::string_view method_of(Call call) {
   return "";
 }
 
-// An event of a call, in the words that the rpc layer uses too.
+// Returns the vector clock event name for a call, in the same form as the rpc layer.
 std::string event(const char* what, Call call, const char* end = "") {
   return base::str(absl::StrCat(what, base::absl_view(method_of(call)), end));
 }
@@ -56,7 +56,7 @@ void Replica::take_duties(base::SteadyMs now_ms) {
     proposals_.push_back({std::move(command), nullptr});
   }
   wake_at_ms_ = duties.wake_at_ms.value_or(INT64_MAX);
-  // Finished ids are forgotten by replicated time, which only entries move.
+  // Finished ids expire by replicated time, which advances only with new entries.
   if (machine_.finished_kept() == 0) return;
   const base::SteadyMs time_due_ms = appended_ms_ + kTimeEntryMs;
   if (proposals_.empty() && now_ms >= time_due_ms) proposals_.push_back({Time{}, nullptr});
@@ -76,7 +76,7 @@ void Replica::call(const Send& send) {
 void Replica::on_reply(const Send& send, uint64_t coordinator,
                        const absl::StatusOr<std::vector<ClockedAnswer>>& reply,
                        base::SteadyMs now_ms) {
-  // Asked by a coordinator that is no more: the next one asks again.
+  // Drop replies to a previous coordinator; the current one repeats the call.
   if (!leading_ || leading_->coordinator != coordinator) return;
   wake_at_ms_ = 0;
   const auto unfinished = [this](const base::OrderId& id) {
@@ -103,7 +103,7 @@ void Replica::on_reply(const Send& send, uint64_t coordinator,
 }
 
 void Replica::on_projected(const std::vector<RetiredOrder>& orders) {
-  if (!leading_) return;  // the next leader projects them once more
+  if (!leading_) return;  // the next leader projects them again
   leading_->two_phase.on_projected(orders);
   wake_at_ms_ = 0;
 }
@@ -128,7 +128,7 @@ void Replica::add_clock(Command& command) {
     const bool commit = decide->decision == Decision::kCommit;
     decide->clock = clocks.tick(order(decide->id), commit ? "decide COMMIT" : "decide ABORT");
   }
-  // An operator's, against the first; the entry has no room for the clock.
+  // Fail is an operator's reversal of the first decision. Its entry has no clock field.
   if (const auto* fail = std::get_if<Fail>(&command)) clocks.tick(order(fail->id), "decide ABORT");
   if (auto* finish = std::get_if<Finish>(&command)) {
     const bool commit = order(finish->id).decision == Decision::kCommit;
@@ -140,7 +140,7 @@ void Replica::add_clock(Command& command) {
   }
 }
 
-// What an entry did to orders, for the coordinator, the clocks and the projection.
+// Passes an applied entry's effects to the coordinator, the vector clocks and the projection.
 void Replica::follow(Committed& committed) {
   leading_->two_phase.on_applied(committed.entry.command);
   OrderClocks& clocks = leading_->clocks;
@@ -148,8 +148,8 @@ void Replica::follow(Committed& committed) {
     leading_->parked += transition.to == State::kNeedsAttention ? 1 : 0;
     leading_->parked -= transition.from == State::kNeedsAttention ? 1 : 0;
     const Order& order = *machine_.order(transition.id);
-    // The state's name is an event of the order's history. Terminal and parked states got theirs
-    // with the entry that made them; only Cancel carries no clock.
+    // Each state is recorded as an event in the order's history. For terminal states and
+    // needs_attention, add_clock() already did so; only Cancel entries carry no clock.
     if (transition.to == State::kAccepted) clocks.tick(order, "recv Submit");
     if (transition.to == State::kAccepted || transition.to == State::kExecuting ||
         transition.to == State::kCanceled) {
@@ -164,7 +164,7 @@ void Replica::follow(Committed& committed) {
 Replica::Work Replica::take_work() {
   Work work = std::exchange(work_, {});
   work.letters = member_->take_letters();
-  // Who cannot read what the group writes would stop at it.
+  // Send nothing to members that cannot read the cluster's format, because they would halt on it.
   std::erase_if(work.letters, [this](const Member::Letter& letter) {
     const uint32_t newest = reads(letter.to);
     return newest != 0 && newest < format();

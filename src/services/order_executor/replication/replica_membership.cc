@@ -1,21 +1,21 @@
-// A replica among others: what peers send, reads at any member, and who belongs to the group.
+// The cluster-facing part of Replica: peer messages, linearizable reads and membership changes.
 #include "base/bytes.h"
 #include "order_executor/replication/replica.h"
 
 namespace bookstore::order_executor {
 namespace {
 
-constexpr base::DurationMs kReadMs = 1'000;  // an election may come in between
+constexpr base::DurationMs kReadMs = 1'000;  // long enough to span an election
 constexpr size_t kReadsMax = 10'000;
-// A few heartbeats. Who was lost since is believed to be there: a removal just then may be one too
-// many.
+// A few heartbeat intervals. A member that failed more recently still counts as active, so a
+// removal in that window can cost the cluster its majority.
 constexpr base::DurationMs kSilentMs = 500;
 
 Replica::AdminAnswer refused(Refusal refusal) {
   return {Replica::AdminAnswer::Outcome::kRefused, std::move(refusal), {}};
 }
 
-const Refusal kChanging{"changing", "the group is changing already: ask again in a moment"};
+const Refusal kChanging{"change_in_progress", "a membership change is in progress: retry shortly"};
 
 }  // namespace
 
@@ -26,7 +26,7 @@ void Replica::tick(base::SteadyMs now_ms) {
   for (auto read = reads_.begin(); read != reads_.end() && read->second.until_ms <= now_ms;) {
     const auto done = std::move(read->second.done);
     read = reads_.erase(read);
-    done(absl::UnavailableError("no majority of the order executor has answered in time"));
+    done(absl::UnavailableError("the read timed out waiting for a majority of the order executor"));
   }
   settle(now_ms);
 }
@@ -45,7 +45,7 @@ bool Replica::answers(raft::NodeId peer, base::SteadyMs now_ms) const {
 
 void Replica::read(std::function<void(const absl::Status&)> done, base::SteadyMs now_ms) {
   if (reads_.size() >= kReadsMax) {
-    return done(absl::ResourceExhaustedError("too many reads wait for the order executor"));
+    return done(absl::ResourceExhaustedError("the order executor has too many pending reads"));
   }
   const uint64_t number = ++reads_asked_;
   base::ByteWriter context;
@@ -54,7 +54,7 @@ void Replica::read(std::function<void(const absl::Status&)> done, base::SteadyMs
   reads_.emplace(number, Read{std::move(done), now_ms + kReadMs});
   if (member_->read_index(context.bytes()) == raft::StepResult::kOk) return settle(now_ms);
   const auto dropped = reads_.extract(number);
-  dropped.mapped().done(absl::UnavailableError("no member of the order executor leads"));
+  dropped.mapped().done(absl::UnavailableError("the order executor has no leader"));
 }
 
 void Replica::answer_reads() {
@@ -70,14 +70,14 @@ void Replica::answer_reads() {
 }
 
 bool Replica::propose(const raft::ConfChange& change) {
-  // A second one in front of the first would only leave an empty entry in the log.
+  // While a change is pending, Raft would replace a second one with an empty entry.
   if (member_->applied() < group_changed_at_) return false;
   if (member_->propose_conf_change(change) != raft::StepResult::kOk) return false;
   group_changed_at_ = member_->node().core().log().last_index();
   return true;
 }
 
-void Replica::change_group(GroupChange change, raft::NodeId id, Done<AdminAnswer> done,
+void Replica::change_group(ClusterChange change, raft::NodeId id, Done<AdminAnswer> done,
                            base::SteadyMs now_ms) {
   if (!leading()) return done(AdminAnswer());
   const raft::Core& core = member_->node().core();
@@ -105,7 +105,7 @@ void Replica::answer_group_changes() {
     if (member_->log().storage().term(change.at.index) == change.at.term) {
       change.done(nullptr);
     } else {
-      change.done(absl::UnavailableError("another leader was elected: look at the group again"));
+      change.done(absl::UnavailableError("the leader changed; check the cluster status"));
     }
   }
 }

@@ -1,4 +1,4 @@
-// Several replicas by values: letters that arrive at once, or not at all.
+// Tests a cluster of three replicas on one thread. Messages are delivered immediately or dropped.
 #include <gtest/gtest.h>
 
 #include <map>
@@ -36,7 +36,7 @@ class ReplicaGroup : public testing::Test {
     return nullptr;
   }
 
-  // Time passes until then, but not for ever.
+  // Advances time until `condition` holds. Fails after 200 ticks.
   template <class Condition>
   void pass_until(Condition condition) {
     for (int ticks = 0; ticks < 200 && !condition(); ++ticks) {
@@ -70,7 +70,7 @@ class ReplicaGroup : public testing::Test {
     leader()->submit(submit, false, std::move(done), now_ms_);
   }
 
-  // The stock is held for all that the call names.
+  // Replies to the call with PREPARED for all of its orders.
   void answer(const Replica::OutgoingList& list) {
     std::vector<ClockedAnswer> answers;
     for (const OutgoingOrder& order : list.call.orders) {
@@ -83,19 +83,20 @@ class ReplicaGroup : public testing::Test {
   base::SteadyMs now_ms_ = 0;
   std::vector<std::unique_ptr<SimulatedDisk>> disks_;
   std::map<raft::NodeId, std::unique_ptr<Replica>> replicas_;
-  std::set<raft::NodeId> deaf_, slow_;  // who hears nothing, whose disk stands still
+  // members that receive nothing; members whose disk is stalled
+  std::set<raft::NodeId> deaf_, slow_;
   std::vector<Replica::OutgoingList> calls_;
 };
 
-// Found by the simulator's shop: the late answer was counted against the new coordinator's calls,
-// and of that kind none was ever sent again.
-TEST_F(ReplicaGroup, AnswersToTheCoordinatorBeforeAFailedHandOverAreNotTheNextOnes) {
+// Regression test from the shop simulation: a late reply was counted against the new coordinator's
+// calls, after which no call of that kind was sent again.
+TEST_F(ReplicaGroup, RepliesToCoordinatorBeforeFailedTransferAreIgnored) {
   buy("order-1");
   pass_until([this] { return calls_.size() == 1; });
   const uint64_t term = leader()->term();
   Replica* const handing_over = leader();
 
-  // Nobody takes over: whoever is asked to does not hear it.
+  // The transfer fails because its target receives no messages.
   for (const auto& [id, replica] : replicas_) {
     if (replica.get() != handing_over) deaf_.insert(id);
   }
@@ -117,12 +118,12 @@ TEST_F(ReplicaGroup, AnswersToTheCoordinatorBeforeAFailedHandOverAreNotTheNextOn
   });
 }
 
-// Found by ten minutes of chaos: somebody read "completed", sent the order again and heard
-// "executing", because the leader had not applied yet what a follower had told.
-TEST_F(ReplicaGroup, AnOrderThatIsSentAgainIsToldAsTheGroupHasItNow) {
+// Regression test from a chaos run: a client read "completed" from a follower, resubmitted the
+// order and received "executing", because the leader had not applied that entry yet.
+TEST_F(ReplicaGroup, ResubmittedOrderReturnsLinearizableState) {
   buy("order-1");
   pass_until([this] { return calls_.size() == 1; });
-  deaf_ = {1, 2, 3};  // for all it knows, others have gone on
+  deaf_ = {1, 2, 3};  // the leader cannot confirm that its state is current
   bool told = false;
   buy("order-1", [&told](const auto& answer) { told = answer.ok(); });
   for (auto& [id, replica] : replicas_) work(id, *replica);
@@ -131,9 +132,9 @@ TEST_F(ReplicaGroup, AnOrderThatIsSentAgainIsToldAsTheGroupHasItNow) {
   pass_until([&told] { return told; });
 }
 
-// Found by the simulator's shop: a member whose disk stood still applies all of an order's life at
-// once, and answers then who asked at its beginning.
-TEST_F(ReplicaGroup, WhoHearsOfAnOrderAfterItWasForgottenSaysThatNobodyKnows) {
+// Regression test from the shop simulation: a member with a stalled disk applies an order's entire
+// lifecycle at once and only then completes the original Submit.
+TEST_F(ReplicaGroup, SubmitAppliedAfterOrderExpiredReturnsUnavailable) {
   Replica* const deposed = leader();
   for (const auto& [id, replica] : replicas_) {
     if (replica.get() == deposed) deaf_ = slow_ = {id};

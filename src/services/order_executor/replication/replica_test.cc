@@ -1,5 +1,5 @@
-// The executor on a disk that forgets, with participants that come and go: whatever happens, an
-// accepted order is executed exactly once.
+// Tests a single replica under power loss and unreliable participants. Every accepted order must be
+// executed exactly once.
 #include "order_executor/replication/replica.h"
 
 #include <gtest/gtest.h>
@@ -21,12 +21,12 @@ constexpr base::WallMs kStart = 1'790'000'000'000;
 
 Replica::Config small() {
   Replica::Config config;
-  config.member.log.segment_size = 2'048;  // rolls often
+  config.member.log.segment_size = 2'048;  // forces frequent segment rollover
   config.member.snapshot_every = 30;
   return config;
 }
 
-// As a node starts it.
+// Starts a replica the same way as Node::start().
 absl::StatusOr<std::unique_ptr<Replica>> start(Disk& disk, base::Random& random,
                                                base::SteadyMs now_ms = 0) {
   std::vector<std::string> notes;
@@ -34,13 +34,14 @@ absl::StatusOr<std::unique_ptr<Replica>> start(Disk& disk, base::Random& random,
   return Replica::start(disk, small(), random, now_ms, notes);
 }
 
-// Shoppers, participants, a projection and one machine that loses power now and then.
+// Simulates clients, participants, the projection and one host that loses power repeatedly.
 class World {
  public:
   explicit World(uint64_t seed)
       : random_(seed), disk_(seed), participants_({{"rare", 5}, {"common", 10'000}}) {}
 
-  // Power, if it was lost, is back. False when it is lost again while the log is read.
+  // Restores power if needed and starts the replica. Returns false if power is lost during
+  // recovery.
   bool boot() {
     if (disk_.died()) disk_.power_loss();
     calls_.clear();
@@ -71,14 +72,14 @@ class World {
       inbox_.push_back(std::move(submit));
     }
   }
-  // Commits, sends, answers: one turn of the node's loop. False when the power went.
+  // Runs one iteration of the node's event loop. Returns false if power was lost.
   bool turn(bool participants_well) {
     now_ms_ += static_cast<base::DurationMs>(random_.below(300));
     for (Submit& submit : std::exchange(inbox_, {})) {
       replica_->submit(
           submit, false,
           [this, id = submit.id](const auto& answer) {
-            // This is where a shopper would be told 202.
+            // At this point the shopper would receive 202.
             if (answer.ok() && answer->outcome == Replica::Outcome::kAccepted) promised_.insert(id);
           },
           now_ms_);
@@ -109,7 +110,8 @@ class World {
   size_t promised() const { return promised_.size(); }
   size_t boots_with_orders() const { return boots_with_orders_; }
 
-  // Everything promised is terminal or parked, and what happened at the participants agrees.
+  // Checks that every accepted order is terminal or needs attention, and that the participants'
+  // state matches.
   void check_rest() {
     std::map<State, int> ends;
     for (const base::OrderId& id : promised_) {
@@ -132,12 +134,13 @@ class World {
  private:
   void carry_out(const Replica::Work& work) {
     for (const Replica::OutgoingList& list : work.calls) calls_.push_back(list);
-    // A new leader projects what is not retired.
+    // A new leader projects all unretired orders.
     for (const Transition& order : work.unretired) project(order.id, order.to);
     for (const Transition& transition : work.transitions) project(transition.id, transition.to);
   }
 
-  // The projection's rows: a terminal state is never left, whatever a new leader projects again.
+  // Updates the projected row. A terminal state must not change, even when a new leader projects it
+  // again.
   void project(const base::OrderId& id, State state) {
     const auto [row, fresh] = rows_.try_emplace(id, state);
     if (!fresh && orders::terminal(row->second)) {
@@ -151,14 +154,14 @@ class World {
     for (const base::OrderId& id : promised_) {
       const auto known = replica_->machine().find(id);
       const auto row = rows_.find(id);
-      // Retired and forgotten orders live on in their terminal rows.
+      // A retired order remains only as its terminal row.
       const bool done = row != rows_.end() && orders::terminal(row->second);
       ASSERT_TRUE(known.has_value() || done) << "lost: " << id.value;
     }
     boots_with_orders_ += replica_->machine().orders().empty() ? 0 : 1;
   }
 
-  // Every call under way arrives, or is lost, or takes effect and its answer is lost.
+  // Completes every call in flight. Unless `reliable`, the request or its response may be lost.
   void answer(bool well) {
     for (const auto& [send, call, coordinator] : std::exchange(calls_, {})) {
       const uint64_t luck = well ? 0 : random_.below(4);
@@ -186,13 +189,13 @@ class World {
 
 void run_to_rest(World& world) {
   for (int turn = 0; turn < 2'000; ++turn) {
-    if (!world.turn(true)) FAIL() << "power was not to be lost any more";
+    if (!world.turn(true)) FAIL() << "unexpected power loss";
     if (world.at_rest()) return;
   }
-  FAIL() << "never at rest";
+  FAIL() << "the executor never became idle";
 }
 
-TEST(Replica, NoPromisedOrderIsLostOrDoneTwiceWhereverThePowerGoes) {
+TEST(Replica, AcceptedOrdersExecuteExactlyOnceAcrossPowerLoss) {
   size_t promised = 0;
   size_t boots_with_orders = 0;
   for (uint64_t crash_at = 0; crash_at < 80; ++crash_at) {
@@ -209,10 +212,10 @@ TEST(Replica, NoPromisedOrderIsLostOrDoneTwiceWhereverThePowerGoes) {
       }
       if (world.powered()) world.lose_power_after(random.below(60));
     }
-    // From here on all is well.
+    // No more faults are injected from here on.
     world.settle_payments();
     bool booted = world.boot();
-    // At most once more: the power that goes in this start was to go before.
+    // A power loss that was already scheduled can interrupt at most one more boot.
     if (!booted) booted = world.boot();
     ASSERT_TRUE(booted && world.powered()) << "crash at " << crash_at;
     world.lose_power_after(UINT32_MAX);
@@ -234,7 +237,7 @@ std::string newer_promise(const SimulatedDisk& disk) {
   return sequence("promise-0.bin") > sequence("promise-1.bin") ? "promise-0.bin" : "promise-1.bin";
 }
 
-TEST(Replica, EachStartIsATermOfItsOwnAlsoWhenItsBatchHadToBeCut) {
+TEST(Replica, RestartUsesNewTermEvenAfterTornBatch) {
   base::SeededRandom random(1);
   for (const bool promise_too : {false, true}) {
     SimulatedDisk disk(1);
@@ -250,7 +253,7 @@ TEST(Replica, EachStartIsATermOfItsOwnAlsoWhenItsBatchHadToBeCut) {
   }
 }
 
-TEST(Replica, AnEntryOfALaterVersionStopsTheStart) {
+TEST(Replica, StartFailsOnEntryFromNewerVersion) {
   SimulatedDisk disk(1);
   base::SeededRandom random(1);
   ASSERT_TRUE(adopt(disk, small().member).ok());
@@ -266,7 +269,7 @@ TEST(Replica, AnEntryOfALaterVersionStopsTheStart) {
   EXPECT_NE(replica.status().message().find("entry 2"), std::string::npos) << replica.status();
 }
 
-TEST(Replica, WhoCannotReadTheGroupsFormatSaysWhichVersionCan) {
+TEST(Replica, UnreadableFormatErrorNamesRequiredVersion) {
   SimulatedDisk disk(1);
   base::SeededRandom random(1);
   ASSERT_TRUE(adopt(disk, small().member).ok());
@@ -275,7 +278,7 @@ TEST(Replica, WhoCannotReadTheGroupsFormatSaysWhichVersionCan) {
     auto wal = Wal::open(
         disk, {}, [](const LogEntry&) {}, recovered);
     const std::string first = encode_entry({kStart, Time{}});
-    // Still written in the old format, and therefore read.
+    // The format upgrade entry itself uses the old format and is therefore readable.
     const std::string raise = encode_entry({kStart, Raise{kFormat + 1, "9.1 (abc)"}});
     ASSERT_TRUE((*wal)->append(std::nullopt, {{1, 1, first}, {1, 2, raise}, {1, 3, "new"}}).ok());
   }
@@ -286,7 +289,7 @@ TEST(Replica, WhoCannotReadTheGroupsFormatSaysWhichVersionCan) {
       << replica.status();
 }
 
-TEST(Replica, WhoCannotReadTheGroupsFormatDoesNotJoin) {
+TEST(Replica, OutdatedMemberDoesNotJoinCluster) {
   SimulatedDisk disk(1);
   base::SeededRandom random(1);
   std::vector<std::string> notes;
@@ -298,10 +301,10 @@ TEST(Replica, WhoCannotReadTheGroupsFormatDoesNotJoin) {
   raft::Message append{.type = raft::MessageType::kAppend, .from = 2, .to = 1, .term = 5};
   replica->receive(2, append, 0);
   EXPECT_TRUE(replica->take_work().letters.empty());
-  EXPECT_EQ(replica->term(), 0u) << "it has not even heard that there is a leader";
+  EXPECT_EQ(replica->term(), 0u) << "an outdated member must ignore Raft messages";
 }
 
-TEST(Replica, AnEntryCostsOneSync) {
+TEST(Replica, BatchOfSubmitsCostsOneSync) {
   SimulatedDisk disk(1);
   base::SeededRandom random(1);
   const auto replica = start(disk, random).value();

@@ -1,4 +1,4 @@
-// What one member costs its disk.
+// Tests a single-node RaftDriver, mainly the number of syncs that it performs.
 #include <gtest/gtest.h>
 
 #include "order_executor/replication/raft_driver.h"
@@ -20,7 +20,7 @@ class Counter final : public StateMachine {
   absl::Status refused;
 };
 
-// The only member of its group.
+// A cluster with one member.
 class LoneMemberTest : public testing::Test {
  protected:
   void SetUp() override {
@@ -54,18 +54,18 @@ class LoneMemberTest : public testing::Test {
   std::unique_ptr<Member> member_;
 };
 
-TEST_F(LoneMemberTest, AnEntryCostsOneSyncAlsoWhenItsWriterIsAlone) {
+TEST_F(LoneMemberTest, SequentialProposalsCostOneSyncEach) {
   const uint64_t before = syncs();
   for (int i = 0; i < 10; ++i) {
     ASSERT_EQ(member_->propose("an order"), raft::StepResult::kOk);
     write();
   }
   EXPECT_EQ(machine_.applied, 10);
-  EXPECT_EQ(syncs() - before, 10u) << "a commit index has a sync of its own";
+  EXPECT_EQ(syncs() - before, 10u) << "a commit index update must not need its own sync";
 }
 
-// Who went on behind it would have another state than all others, and keep it in a snapshot.
-TEST_F(LoneMemberTest, NoEntryIsSkippedThatThisVersionCannotRead) {
+// Skipping the entry would make the state diverge, and a snapshot would preserve the divergence.
+TEST_F(LoneMemberTest, HaltsAtUnreadableEntry) {
   for (int i = 0; i < 90; ++i) ASSERT_EQ(member_->propose("an order"), raft::StepResult::kOk);
   write();
   const raft::Index before = member_->applied();
@@ -81,7 +81,7 @@ TEST_F(LoneMemberTest, NoEntryIsSkippedThatThisVersionCannotRead) {
   EXPECT_TRUE(member_->take_letters().empty());
 }
 
-TEST_F(LoneMemberTest, TheLastCommitIndexIsWrittenOnceNothingElseIs) {
+TEST_F(LoneMemberTest, CommitIndexIsWrittenWhenIdle) {
   ASSERT_EQ(member_->propose("an order"), raft::StepResult::kOk);
   write();
   const raft::Index committed = member_->node().core().log().committed();
@@ -90,7 +90,7 @@ TEST_F(LoneMemberTest, TheLastCommitIndexIsWrittenOnceNothingElseIs) {
   EXPECT_EQ(member_->log().storage().start().hard_state.commit, committed);
   const uint64_t before = syncs();
   tick(100);
-  EXPECT_EQ(syncs(), before) << "a quiet group leaves the disk alone";
+  EXPECT_EQ(syncs(), before) << "an idle cluster must not write";
 }
 
 }  // namespace

@@ -15,7 +15,7 @@ std::string sealed(base::ByteWriter out) {
   return out.take();
 }
 
-// What was sealed, or nothing.
+// Verifies and strips the trailing checksum. Returns empty on a mismatch.
 std::optional<std::string_view> unsealed(std::string_view bytes) {
   if (bytes.size() < 8) return std::nullopt;
   const std::string_view content = bytes.substr(0, bytes.size() - 8);
@@ -99,7 +99,7 @@ std::optional<SnapshotChunk> SnapshotSender::next() {
 
 void SnapshotSender::on_answer(const SnapshotChunkAnswer& answer) {
   if (answer.at != at_ || answer.total_sum != sum_ || answer.offset > bytes_.size()) return;
-  // Also backwards: the receiver started again, or found the whole damaged.
+  // The offset can decrease if the receiver restarted or the snapshot's checksum did not match.
   offset_ = answer.offset;
   under_way_ = false;
 }

@@ -9,42 +9,45 @@
 
 namespace bookstore::order_executor {
 
-// A snapshot on its way to another member, in pieces: each checksummed, and the whole again, so
-// that neither a damaged piece nor a mixture of two snapshots is ever installed. The receiver says
-// how far it got, so a transfer that broke off goes on from there, also with another sender: the
-// same state at the same entry has the same bytes. Who sends decides when: one piece is under way
-// at a time, and next() is called as fast as the caller means to go.
+// Chunked snapshot transfer between members, used by RaftDriver. Each chunk and the whole snapshot
+// have a checksum, so that neither a corrupt chunk nor a mix of two snapshots is installed. The
+// receiver acknowledges its offset, so an interrupted transfer resumes there, even with another
+// sender: the state at a given entry always has the same bytes. One chunk is in flight at a time,
+// and the caller sets the pace by calling next().
 
 struct SnapshotChunk {
-  raft::EntryId at;         // of the snapshot
-  uint64_t total_size = 0;  // of its bytes
-  uint64_t total_sum = 0;   // XXH3-64
+  raft::EntryId at;  // last entry covered by the snapshot
+  uint64_t total_size = 0;  // snapshot size in bytes
+  uint64_t total_sum = 0;  // XXH3-64 of the whole snapshot
   uint64_t offset = 0;
   std::string bytes;
-  raft::Term term = 0;  // of the leader that sends
+  raft::Term term = 0;  // the sending leader's term
 };
 
-// The receiver has everything before `offset` and wants what follows; offset == total: all of it.
+// Acknowledges all bytes before `offset`. The transfer is complete when it equals the total size.
 struct SnapshotChunkAnswer {
   raft::EntryId at;
   uint64_t total_sum = 0;
   uint64_t offset = 0;
 };
 
-// Version, fields, and a sum of all of it. Empty on anything that encode() cannot have made.
+// The wire format is a version byte, the fields and a checksum of both. The decoders return empty
+// for invalid input.
 std::string encode(const SnapshotChunk& chunk);
 std::optional<SnapshotChunk> decode_snapshot_chunk(std::string_view bytes);
 std::string encode(const SnapshotChunkAnswer& answer);
 std::optional<SnapshotChunkAnswer> decode_snapshot_chunk_answer(std::string_view bytes);
 
+// The sending side of one transfer. Not thread-safe.
 class SnapshotSender {
  public:
   // `bytes` must not be empty.
   SnapshotSender(raft::EntryId at, raft::Term term, std::string bytes, uint64_t chunk_size);
 
-  // The piece to send now; empty while one is under way, or when all has arrived.
+  // Returns the next chunk to send, or empty while one is in flight or after the transfer has
+  // finished.
   std::optional<SnapshotChunk> next();
-  // The piece under way is believed lost: next() gives it again.
+  // Treats the chunk in flight as lost, so that next() returns it again.
   void send_again() { under_way_ = false; }
   void on_answer(const SnapshotChunkAnswer& answer);
 
@@ -57,17 +60,19 @@ class SnapshotSender {
   const std::string bytes_;
   const uint64_t sum_;
   const uint64_t chunk_size_;
-  uint64_t offset_ = 0;  // the receiver has what is before it
+  uint64_t offset_ = 0;  // bytes acknowledged by the receiver
   bool under_way_ = false;
 };
 
+// Reassembles snapshots of up to `size_max` bytes in memory. Not thread-safe.
 class SnapshotReceiver {
  public:
   explicit SnapshotReceiver(uint64_t size_max) : size_max_(size_max) {}
 
-  // What to answer; nothing to a piece that is older than what is being received, or impossible.
+  // Returns the acknowledgement to send, or empty if the chunk is out of bounds or belongs to an
+  // older snapshot than the current one.
   std::optional<SnapshotChunkAnswer> on_chunk(const SnapshotChunk& chunk);
-  // The bytes of a snapshot that is whole; once.
+  // Returns the complete, verified snapshot exactly once; otherwise empty.
   std::optional<std::string> take();
 
  private:

@@ -1,4 +1,4 @@
-// A snapshot in pieces: what arrives is what was sent, whatever happens to single pieces.
+// Tests that a snapshot arrives intact when chunks are lost, duplicated or corrupted.
 #include "order_executor/replication/snapshot_chunks.h"
 
 #include <gtest/gtest.h>
@@ -17,7 +17,7 @@ std::string some_bytes(size_t size, uint64_t seed = 1) {
   return bytes;
 }
 
-TEST(SnapshotChunks, ArriveWholeOverALinkThatLosesRepeatsAndDamages) {
+TEST(SnapshotChunks, TransferSurvivesLossDuplicationAndCorruption) {
   for (uint64_t seed = 1; seed <= 30; ++seed) {
     base::SeededRandom random(seed);
     const std::string bytes = some_bytes(1 + random.below(5'000), seed);
@@ -47,12 +47,12 @@ TEST(SnapshotChunks, ArriveWholeOverALinkThatLosesRepeatsAndDamages) {
     ASSERT_TRUE(sender.finished()) << seed;
     ASSERT_TRUE(arrived.has_value());
     EXPECT_EQ(*arrived, bytes);
-    EXPECT_FALSE(receiver.take().has_value()) << "it is given once";
+    EXPECT_FALSE(receiver.take().has_value()) << "take() must return the snapshot only once";
   }
 }
 
-// The link breaks at every tenth: another sender goes on where the first one stopped.
-TEST(SnapshotChunks, AnotherSenderGoesOnWhereTheLastOneStopped) {
+// The transfer is interrupted after each tenth of the snapshot.
+TEST(SnapshotChunks, NewSenderResumesAtReceiverOffset) {
   const std::string bytes = some_bytes(10'000);
   SnapshotReceiver receiver(1 << 20);
   uint64_t chunks = 0;
@@ -66,7 +66,7 @@ TEST(SnapshotChunks, AnotherSenderGoesOnWhereTheLastOneStopped) {
     }
   }
   EXPECT_EQ(receiver.take(), bytes);
-  // Each new sender repeats one piece, to learn how far the receiver is.
+  // Each new sender repeats one chunk to learn the receiver's offset.
   EXPECT_LE(chunks, 100u + 10u);
 }
 
@@ -76,12 +76,12 @@ TEST(SnapshotChunks, TwoSnapshotsAreNeverMixed) {
   SnapshotSender other(kAt, 8, some_bytes(300, 2), 100);
   first.on_answer(*receiver.on_chunk(*first.next()));
   const auto answer = receiver.on_chunk(*first.next());
-  // The same entry, other bytes: it begins again.
+  // A snapshot of the same entry with different bytes restarts the transfer.
   EXPECT_EQ(receiver.on_chunk(*other.next())->offset, 100u);
   EXPECT_EQ(receiver.on_chunk({kAt, 300, 0, 100, "late", 7})->offset, 0u) << answer->offset;
 }
 
-TEST(SnapshotChunks, AnOlderSnapshotAnImpossiblePieceAndOneTooLargeAreNotAnswered) {
+TEST(SnapshotChunks, IgnoresStaleOutOfBoundsAndOversizedChunks) {
   SnapshotReceiver receiver(1'000);
   ASSERT_TRUE(receiver.on_chunk({kAt, 10, 1, 0, "12345", 7}).has_value());
   EXPECT_FALSE(receiver.on_chunk({{3, 99}, 10, 1, 0, "12345", 7}).has_value());
@@ -89,7 +89,7 @@ TEST(SnapshotChunks, AnOlderSnapshotAnImpossiblePieceAndOneTooLargeAreNotAnswere
   EXPECT_FALSE(receiver.on_chunk({{3, 101}, 1'001, 1, 0, "", 7}).has_value());
 }
 
-TEST(SnapshotChunks, AWholeThatIsDamagedBeginsAgain) {
+TEST(SnapshotChunks, ChecksumMismatchRestartsTransfer) {
   SnapshotReceiver receiver(1'000);
   const auto answer = receiver.on_chunk({kAt, 5, 12345, 0, "12345", 7});
   EXPECT_EQ(answer->offset, 0u);

@@ -43,7 +43,7 @@ std::vector<StateCheck::Difference> StateCheck::judge(
   const auto most = std::max_element(
       votes.begin(), votes.end(), [](const auto& a, const auto& b) { return a.second < b.second; });
   const bool decided = most != votes.end() && most->second > voters.size() / 2;
-  // Somebody who has not answered yet may tip the scales.
+  // A voter that has not reported yet may still create a majority.
   if (!decided && (answered < voters.size() || votes.size() < 2)) return {};
   std::vector<Difference> differences;
   for (const auto& [member, hash] : question_.answers) {
@@ -56,16 +56,16 @@ std::vector<StateCheck::Difference> StateCheck::judge(
 std::string describe(const StateCheck::Difference& difference) {
   const auto hex = [](uint64_t hash) { return absl::StrCat(absl::Hex(hash, absl::kZeroPad16)); };
   if (difference.undecided) {
-    return absl::StrCat("state_differs: after entry ", difference.index, " member ",
-                        difference.member, " has the state ", hex(difference.hash),
-                        " and no majority agrees on one: compare the orders with their rows "
-                        "('bookstore audit') and replace the member that is wrong");
+    return absl::StrCat("state_hash_mismatch: after entry ", difference.index, " member ",
+                        difference.member, " has state hash ", hex(difference.hash),
+                        " and no hash has a majority: compare the orders with the database "
+                        "('bookstore audit') and replace the diverged member");
   }
-  return absl::StrCat("state_differs: after entry ", difference.index, " member ",
-                      difference.member, " had the state ", hex(difference.hash),
+  return absl::StrCat("state_hash_mismatch: after entry ", difference.index, " member ",
+                      difference.member, " had state hash ", hex(difference.hash),
                       " and the majority ", hex(difference.right),
-                      "; it stands aside until it has the leader's. If it comes back, replace the "
-                      "machine or the version that it runs on");
+                      "; it does not vote until it has the leader's state. If this recurs, replace its "
+                      "host or its executor version");
 }
 
 absl::Status mark_state_as_wrong(Disk& disk, const std::string& why) {
@@ -83,12 +83,12 @@ absl::StatusOr<std::string> give_up_wrong_state(Disk& disk) {
   std::vector<std::string> snapshots;
   std::copy_if(names.begin(), names.end(), std::back_inserter(snapshots),
                [](const std::string& name) { return snapshot_index(name).has_value(); });
-  // Without the state that it begins after, the log says nothing: recovery sets it aside, and the
-  // member votes no more until a leader has brought everything back (docs/adr/0025).
+  // Without its base snapshot the log is unusable. Recovery sets it aside, and the member does not
+  // vote until a leader has repaired it (docs/adr/0025).
   BOOKSTORE_RETURN_IF_ERROR(SnapshotStore(disk).set_aside(snapshots));
   BOOKSTORE_RETURN_IF_ERROR(disk.remove(kWrongState));
   BOOKSTORE_RETURN_IF_ERROR(disk.sync_directory());
-  return why.empty() ? "state_differs" : why;
+  return why.empty() ? "state_hash_mismatch" : why;
 }
 
 }  // namespace bookstore::order_executor

@@ -12,35 +12,41 @@
 
 namespace bookstore::order_executor {
 
-// Whether the members' states are the same: their logs are, and the machine is a pure function, so
-// a difference is a bug or a broken memory. The leader asks for the hash of the state after one
-// entry, the last that it has applied itself; everybody answers on reaching it. Question and
-// answers go with the letters that are sent anyway, and each tells all that it has heard: so each
-// judges for itself, the leader too. What more than half of the voters have is right. A value.
+// Detects members whose state has diverged; used by Replica. The logs are identical and the state
+// machine is deterministic, so a mismatch indicates a bug or faulty memory. The leader starts a
+// round for its last applied index, and each member records its state hash on reaching that index.
+// Rounds and hashes are piggybacked on Raft messages, and the leader forwards all hashes, so every
+// member evaluates the round independently. The hash of a majority of the voters is taken as
+// correct. Not thread-safe.
 class StateCheck {
  public:
   struct Question {
-    uint64_t term = 0;   // of the leader that asks
-    uint64_t index = 0;  // the entry; 0: nobody has asked yet
+    uint64_t term = 0;  // term of the leader that started the round
+    uint64_t index = 0;  // log index to compare at; 0 before the first round
     std::map<raft::NodeId, uint64_t> answers;
   };
   struct Difference {
     raft::NodeId member = raft::kNobody;
     uint64_t index = 0, hash = 0;
-    uint64_t right = 0;      // the majority's
-    bool undecided = false;  // the voters differ, and none has a majority on its side
+    uint64_t right = 0;  // 0 if undecided
+    bool undecided = false;  // the voters disagree and no hash has a majority
   };
 
   explicit StateCheck(raft::NodeId self) : self_(self) {}
 
+  // Starts a new round. Leader only.
   void ask(uint64_t term, uint64_t index);
+  // Merges a peer's round: ignores an older one, adopts a newer one, and never overwrites this
+  // member's own hash.
   void hear(const Question& theirs);
-  // The state after that entry; has to be told when the question is about it.
+  // Records this member's state hash at the round's index.
   void answer(uint64_t hash) { question_.answers[self_] = hash; }
 
   const Question& question() const { return question_; }
   bool answered() const { return question_.answers.contains(self_); }
-  // Who has another state than the majority of these voters; a learner may, too.
+  // Returns the members, including learners, whose hash differs from that of a majority of
+  // `voters`. If all voters have reported and no hash has a majority, returns every member as
+  // undecided.
   std::vector<Difference> judge(const std::vector<raft::NodeId>& voters) const;
 
  private:
@@ -48,13 +54,14 @@ class StateCheck {
   Question question_;
 };
 
-// For people.
+// Returns a message for the operator.
 std::string describe(const StateCheck::Difference& difference);
 
-// A member whose state is wrong writes that down before its process ends. Its next start gives up
-// what it has, log and snapshots, and takes the leader's; they are kept beside, as after damage.
+// Durably records that this member's state has diverged. Call before the process exits. The next
+// start sets the log and snapshots aside, as after corruption, and recovers from the leader.
 absl::Status mark_state_as_wrong(Disk& disk, const std::string& why);
-// What mark_state_as_wrong() was told; empty: the state is not known to be wrong.
+// If the state is marked as diverged, sets the snapshots aside, removes the marker and returns the
+// recorded reason. Otherwise returns an empty string.
 absl::StatusOr<std::string> give_up_wrong_state(Disk& disk);
 
 }  // namespace bookstore::order_executor

@@ -13,7 +13,7 @@ using testing::HasSubstr;
 
 constexpr uint64_t kRight = 7, kWrong = 8, kOther = 9;
 
-// What a member with this answer thinks once it has heard these.
+// Returns the mismatches that an observer finds after receiving `hashes`.
 std::vector<StateCheck::Difference> judged(std::map<raft::NodeId, uint64_t> answers,
                                            const std::vector<raft::NodeId>& voters) {
   StateCheck check(99);
@@ -21,13 +21,13 @@ std::vector<StateCheck::Difference> judged(std::map<raft::NodeId, uint64_t> answ
   return check.judge(voters);
 }
 
-TEST(StateCheck, TheMajorityIsRightWhoeverAsks) {
+TEST(StateHashCheck, MinorityHashIsMismatchOnAnyMember) {
   EXPECT_TRUE(judged({{1, kRight}, {2, kRight}, {3, kRight}}, {1, 2, 3}).empty());
   for (raft::NodeId odd = 1; odd <= 3; ++odd) {
     std::map<raft::NodeId, uint64_t> answers{{1, kRight}, {2, kRight}, {3, kRight}};
     answers[odd] = kWrong;
     const auto differences = judged(answers, {1, 2, 3});
-    ASSERT_EQ(differences.size(), 1u) << "the leader too may be the odd one";
+    ASSERT_EQ(differences.size(), 1u) << "the leader can be the diverged member too";
     EXPECT_EQ(differences[0].member, odd);
     EXPECT_EQ(differences[0].index, 100u);
     EXPECT_EQ(differences[0].hash, kWrong);
@@ -37,7 +37,7 @@ TEST(StateCheck, TheMajorityIsRightWhoeverAsks) {
   }
 }
 
-TEST(StateCheck, NobodyIsWrongBeforeAMajorityHasSpoken) {
+TEST(StateHashCheck, NoMismatchBeforeMajorityAgrees) {
   EXPECT_TRUE(judged({{1, kRight}, {2, kWrong}}, {1, 2, 3}).empty());
   EXPECT_TRUE(judged({{1, kRight}, {2, kRight}, {3, kWrong}}, {1, 2, 3, 4, 5}).empty());
   EXPECT_EQ(judged({{1, kRight}, {2, kRight}, {3, kWrong}, {4, kRight}}, {1, 2, 3, 4, 5}).size(),
@@ -45,13 +45,13 @@ TEST(StateCheck, NobodyIsWrongBeforeAMajorityHasSpoken) {
   EXPECT_TRUE(judged({}, {}).empty());
 }
 
-TEST(StateCheck, ALearnerHasNoSayAndMayBeWrong) {
+TEST(StateHashCheck, LearnerIsCheckedButDoesNotVote) {
   const auto differences = judged({{1, kRight}, {4, kWrong}}, {1});
   ASSERT_EQ(differences.size(), 1u);
   EXPECT_EQ(differences[0].member, 4u);
 }
 
-TEST(StateCheck, WhereNoMajorityAgreesAPersonHasToLook) {
+TEST(StateHashCheck, NoMajorityIsUndecided) {
   const auto two = judged({{1, kRight}, {2, kWrong}}, {1, 2});
   ASSERT_EQ(two.size(), 2u);
   EXPECT_TRUE(two[0].undecided && two[1].undecided);
@@ -59,12 +59,12 @@ TEST(StateCheck, WhereNoMajorityAgreesAPersonHasToLook) {
   EXPECT_EQ(judged({{1, kRight}, {2, kWrong}, {3, kOther}}, {1, 2, 3}).size(), 3u);
 }
 
-TEST(StateCheck, OnlyTheNewestQuestionCountsAndOurAnswerIsOurs) {
+TEST(StateHashCheck, MergeKeepsNewestRoundAndOwnHash) {
   StateCheck check(2);
   check.hear({3, 100, {{1, kRight}}});
   EXPECT_FALSE(check.answered());
   check.answer(kWrong);
-  check.hear({2, 500, {{3, kOther}}});  // of a leader that was deposed
+  check.hear({2, 500, {{3, kOther}}});  // from a deposed leader
   check.hear({3, 90, {{3, kOther}}});
   check.hear({3, 100, {{2, kOther}, {3, kRight}}});
   EXPECT_EQ(check.question().answers,
@@ -73,13 +73,13 @@ TEST(StateCheck, OnlyTheNewestQuestionCountsAndOurAnswerIsOurs) {
   EXPECT_TRUE(check.question().answers.empty());
 }
 
-TEST(WrongState, IsGivenUpOnceWhereverThePowerGoes) {
+TEST(DivergedState, DiscardSurvivesPowerLoss) {
   for (uint64_t crash_at = 0;; ++crash_at) {
     SimulatedDisk disk(crash_at);
     for (const uint64_t index : {10, 20}) {
       ASSERT_TRUE(SnapshotStore(disk).save({index, 1, "state"}).ok());
     }
-    ASSERT_TRUE(give_up_wrong_state(disk).value().empty()) << "it is not known to be wrong";
+    ASSERT_TRUE(give_up_wrong_state(disk).value().empty()) << "the state is not marked as diverged yet";
     ASSERT_TRUE(mark_state_as_wrong(disk, "why").ok());
     disk.die_after(crash_at);
     (void)give_up_wrong_state(disk);

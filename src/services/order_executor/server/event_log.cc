@@ -42,7 +42,7 @@ void log_snapshot(const Node::SnapshotReport& report) {
         {{"entry", std::to_string(report.index)}, {"reason", base::describe(report.status)}});
     return;
   }
-  telemetry::log(Level::kInfo, "snapshot",
+  telemetry::log(Level::kInfo, "snapshot_saved",
                  {{"entry", std::to_string(report.index)},
                   {"bytes", std::to_string(report.bytes)},
                   {"orders", std::to_string(report.orders)},
@@ -58,7 +58,7 @@ void log_recovery(const std::vector<std::string>& notes, const Node::Status& sta
                   {"term", std::to_string(status.term)},
                   {"ms", std::to_string(status.recovery_ms)}});
   for (const std::string& note : notes) {
-    telemetry::log(Level::kWarning, "log_repaired", {{"what", note}});
+    telemetry::log(Level::kWarning, "log_repaired", {{"detail", note}});
   }
 }
 

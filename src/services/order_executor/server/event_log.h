@@ -9,16 +9,19 @@
 
 namespace bookstore::order_executor {
 
-// What an operator must see without asking: orders that wait for a person, in the log. Then the
-// transitions go to the projector, which outlives what is returned.
+// Adapters that connect Node's callbacks to the process log and the database.
+//
+// Returns a callback that logs the orders that need attention and then passes all transitions to
+// `projector`, which must outlive the callback.
 Node::OnTransitions log_then(Projector& projector);
 
-// The events of orders, on their way to the database. `histories` outlives what is returned.
+// Returns a callback that queues order histories in `histories`, which must outlive the callback.
 std::function<void(std::vector<OrderHistory>)> store_in(orders::HistoryWriter& histories);
 
+// Logs a saved or failed snapshot.
 void log_snapshot(const Node::SnapshotReport& report);
 
-// What recovery found, and what it had to do about it.
+// Logs the recovered log position, and one warning per repair in `notes`.
 void log_recovery(const std::vector<std::string>& notes, const Node::Status& status);
 
 }  // namespace bookstore::order_executor

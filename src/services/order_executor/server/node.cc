@@ -10,7 +10,7 @@
 namespace bookstore::order_executor {
 namespace {
 
-// The disk is looked at that often, whatever else happens.
+// The longest idle wait, so that disk space is checked even without traffic.
 constexpr base::DurationMs kIdleMs = 2'000;
 
 }  // namespace
@@ -28,7 +28,7 @@ Node::~Node() {
 
 absl::Status Node::start(OnTransitions on_transitions, OnFatal on_fatal,
                          std::vector<std::string>& notes) {
-  BOOKSTORE_CHECK(replica_ == nullptr, "started twice");
+  BOOKSTORE_CHECK(replica_ == nullptr, "Node::start() called twice");
   const base::SteadyMs begun_ms = clock_.steady_ms();
   BOOKSTORE_ASSIGN_OR_RETURN(const std::string differed, give_up_wrong_state(*disk_));
   if (!differed.empty()) notes.push_back(differed);
@@ -38,9 +38,9 @@ absl::Status Node::start(OnTransitions on_transitions, OnFatal on_fatal,
   BOOKSTORE_ASSIGN_OR_RETURN(
       replica_, Replica::start(*disk_, config_.replica, random_, clock_.steady_ms(), notes));
   BOOKSTORE_CRASH_AFTER(kLeadEntry);
-  BOOKSTORE_CHECK(alone() || config_.peers != nullptr, "a member of a group without a way to it");
+  BOOKSTORE_CHECK(alone() || config_.peers != nullptr, "a member of a multi-node cluster needs a transport");
   if (config_.peers != nullptr) {
-    // `this` is used only on the node's own thread, which a closed inbox never reaches again.
+    // `this` is used only on the node's thread, which runs no tasks after the queue has closed.
     config_.peers->start([this, inbox = inbox_](raft::NodeId peer) {
       inbox->post([this, peer] { replica_->unreachable(peer); });
     });
@@ -71,11 +71,13 @@ void Node::ask(const Replica::Done<Answer>& done, Inbox::Task task) {
   }
 }
 
-// What node_cluster.cc asks; the others are made by their callers here.
+// Explicit instantiations for node_cluster.cc.
+template void Node::ask(const Replica::Done<AdminAnswer>&, Inbox::Task);
 template void Node::ask(const Replica::Done<std::optional<Configure>>&, Inbox::Task);
 
 void Node::submit(Submit submit, Replica::Done<Submitted> done) {
-  // Nothing was proposed when this is refused, and QUEUE_FULL says exactly that to a client.
+  // If the task is not queued, nothing was proposed, which is exactly what QUEUE_FULL and
+  // NOT_LEADER guarantee.
   const bool taken = inbox_->try_post(
       [this, submit = std::move(submit), done]() mutable {
         replica_->submit(std::move(submit), !disk_full_.empty(), std::move(done),
@@ -121,7 +123,7 @@ void Node::on_database(DatabaseReading reading) {
     replica_->on_database_time(reading.database_ms, reading.wall_ms, clock_.steady_ms());
     leave_time_mark();
     database_space_ = reading.space;
-    disk_due_ms_ = 0;  // that is news
+    disk_due_ms_ = 0;  // check the new value immediately
   });
 }
 
@@ -133,7 +135,7 @@ Node::Status Node::status() const {
 void Node::run() {
   bool closed = false;
   do {
-    // What was posted before the inbox closed is still done and answered.
+    // Tasks that were posted before the queue closed still run.
     closed = inbox_->closed();
     for (Inbox::Task& task : inbox_->take(wait_ms())) task();
     turn();
@@ -146,13 +148,13 @@ void Node::run() {
   } while (!closed);
 }
 
-// Until neither the coordinator nor anybody else has an entry left to append.
+// Runs one iteration of the event loop, repeating until no more entries are due to be appended.
 void Node::turn() {
   look_at_disk();
   tick();
   do {
     replica_->step(clock_.steady_ms());
-    // Participants work while the disk does.
+    // Send calls before writing, so that the participants work in parallel with the disk.
     carry_out(replica_->take_work());
     write_log();
     carry_out(replica_->take_work());
@@ -187,7 +189,7 @@ void Node::written(const GroupLog::Write& write, const absl::Status& status,
 
 void Node::fail(const absl::Status& status) {
   if (std::exchange(failed_, true)) return;
-  // Should that not be written, the next start has the wrong state, and finds out anew.
+  // If the marker cannot be written, the next start keeps the diverged state and detects it again.
   if (replica_->state_is_wrong()) (void)mark_state_as_wrong(*disk_, base::describe(status));
   on_fatal_(base::describe(status));
 }
@@ -207,7 +209,7 @@ void Node::carry_out(Replica::Work work) {
 void Node::call(Replica::OutgoingList list) {
   participants_.call(list.call, [inbox = inbox_, this, send = list.send,
                                  coordinator = list.coordinator](auto reply) {
-    // `this` is used only on the node's own thread, which a closed inbox never reaches again.
+    // `this` is used only on the node's thread, which runs no tasks after the queue has closed.
     inbox->post([this, send, coordinator, reply = std::move(reply)] {
       if (!reply.ok()) ++calls_failed_;
       replica_->on_reply(send, coordinator, reply, clock_.steady_ms());
@@ -215,11 +217,11 @@ void Node::call(Replica::OutgoingList list) {
   });
 }
 
-// Encoded between two writes, and written by a thread of its own.
+// The snapshot was encoded between two log writes. A separate thread saves it.
 void Node::save_snapshot() {
   const raft::SnapshotPtr snapshot = replica_->next_save();
   if (snapshot == nullptr) return;
-  // The one before has told how it ended, so its thread has nothing left to do.
+  // The previous save has already posted its result, so this join does not block for long.
   if (snapshot_writer_.joinable()) snapshot_writer_.join();
   SnapshotReport report;
   report.index = snapshot->at.index;

@@ -21,159 +21,164 @@
 
 namespace bookstore::order_executor {
 
-// What the database said of itself, a moment ago.
+// A recent sample of the database's clock and free disk space.
 struct DatabaseReading {
-  base::WallMs database_ms = 0;  // its clock
-  base::WallMs wall_ms = 0;      // and ours at that moment
-  Disk::Space space = {};        // where it keeps its data, if that is on this machine
+  base::WallMs database_ms = 0;  // the database's clock
+  base::WallMs wall_ms = 0;  // the local wall clock at the same moment
+  Disk::Space space = {};  // its data folder, if it is on this host
 };
 
-// The threads, the inbox and the timers of a replica; the rules are the replica's. One thread owns
-// it: what the inbox holds becomes one write with one sync. It writes in place; only who leads
-// others has a thread that writes, so that a slow disk does not keep it from handing over.
-// Everything public may be called from any thread; callbacks run on the node's thread and must not
-// block.
+// Runs a Replica: provides its event loop, task queue and timers. One thread owns the replica and
+// turns all queued tasks into one write with one sync. It writes synchronously, except on the
+// leader of a multi-member cluster, which uses a writer thread so that a slow disk cannot prevent a
+// leader transfer.
+// Thread-safe. Callbacks must not block. They run on the node's thread, or on the caller's if the
+// request cannot be queued.
 class Node {
  public:
   using Outcome = Replica::Outcome;
   using Submitted = Replica::Submitted;
   using AdminAnswer = Replica::AdminAnswer;
-  // An error status: nobody knows whether it was done.
+  // An error status means that the outcome is unknown.
   using AdminDone = Replica::Done<AdminAnswer>;
 
-  // A snapshot of the machine, or what went wrong with one.
+  // The result of saving one snapshot.
   struct SnapshotReport {
     uint64_t index = 0;
     size_t bytes = 0, orders = 0, finished_kept = 0;
-    base::DurationMs encode_ms = 0;  // the node's thread did nothing else meanwhile
-    base::DurationMs write_ms = 0;   // on a thread of its own
+    base::DurationMs encode_ms = 0;  // blocks the node's thread
+    base::DurationMs write_ms = 0;  // on the snapshot thread
     absl::Status status;
   };
 
-  // An order as this member can answer for it: whatever was answered anywhere before is in it.
+  // The result of a linearizable read of one order.
   struct Found {
     std::optional<Known> known;
-    uint64_t leader_term = 0;  // in which this member leads; 0: it does not
+    uint64_t leader_term = 0;  // this member's term if it is the leader, otherwise 0
   };
 
-  // Who belongs to the group, as this member knows it.
+  // This member's view of the cluster.
   struct GroupView {
     struct One {
       raft::NodeId id = raft::kNobody;
       std::string address;
       bool learner = false;
-      // From a leader:
+      // Replication progress and liveness; complete only on the leader.
       uint64_t match_index = 0;
       bool active = false, snapshot = false;
-      uint32_t reads = 0;  // the newest format that it does; 0: it has not said
+      uint32_t reads = 0;  // 0 if not reported yet
     };
     std::string name;
     std::vector<One> members;
     raft::NodeId leader_id = raft::kNobody;
     std::string leader_address;
-    bool outside = false;  // it has never heard of a group
+    bool outside = false;  // not added to a cluster yet
   };
 
-  // What the node says of itself.
+  // The node's status, published after each iteration of the event loop.
   struct Status {
     raft::NodeId member = raft::kNobody;
     std::shared_ptr<const GroupView> group;
     uint64_t committed_index = 0;
-    base::DurationMs vacant_ms = 0;  // how long nobody has led, as far as this member knows
+    base::DurationMs leaderless_ms = 0;  // time since this member last saw a leader
     bool leader = false;
     uint64_t term = 0, last_index = 0, applied_index = 0;
     uint64_t waiting = 0, executing = 0, parked = 0, unretired = 0, finished_kept = 0;
     uint64_t illegal = 0, dispatched = 0, clocks_lost = 0;
-    base::DurationMs recovery_ms = 0;  // from the log to leadership
+    base::DurationMs recovery_ms = 0;  // duration of start()
     uint64_t log_batches = 0, log_entries = 0, log_bytes = 0, log_segments = 0;
-    base::DurationMs log_write_ms = 0;  // the longest since the last status
+    base::DurationMs log_write_ms = 0;  // longest write since the previous status
     uint64_t snapshots = 0, snapshots_failed = 0, snapshot_index = 0, snapshot_bytes = 0;
-    base::DurationMs snapshot_encode_ms = 0;  // of the last one
-    uint64_t calls_failed = 0;                // to participants
+    base::DurationMs snapshot_encode_ms = 0;  // of the last snapshot
+    uint64_t calls_failed = 0;  // calls to participants
     bool inventory_paused = false, payment_paused = false;
     base::DurationMs database_offset_ms = 0;
     bool disk_full = false, clock_skewed = false, fenced_off = false;
-    uint32_t format = 0;         // what the group writes (format_version.h)
-    std::string format_version;  // one that reads it
-    std::string outdated;        // this one cannot, and says what to do
-    // The last comparison of states, and who was found to have another one.
+    uint32_t format = 0;  // format that the cluster writes (format_version.h)
+    std::string format_version;  // an executor version that can read it
+    std::string outdated;  // error message if this version cannot read it
+    // The last state hash round and the members whose hash differed.
     StateCheck::Question states;
     std::vector<StateCheck::Difference> differences;
     uint64_t differences_found = 0;
-    std::string not_ready_reason;  // empty: would accept a Submit
-    std::string warning;           // it works, but a person should know
+    std::string not_ready_reason;  // empty if a Submit would be accepted
+    std::string warning;  // a non-fatal problem for the operator
   };
 
   struct Config {
     Replica::Config replica;
-    // Outlives the node. Null: it is alone and stays so.
+    // Must outlive the node. Null for a single node that cannot add members.
     Peers* peers = nullptr;
-    // An empty directory is that of a member to be: it waits until a group takes it in.
+    // If true, a node with an empty data folder waits to be added to a cluster instead of
+    // bootstrapping one.
     bool joins = false;
     base::DurationMs tick_ms = 50;
-    // All of them on the node's thread; each may be null.
+    // The callbacks run on the node's thread and may be null.
     std::function<void(const SnapshotReport&)> on_snapshot;
-    // After each turn.
+    // Called after each iteration of the event loop.
     std::function<void(const Status&)> on_status;
-    // Events of orders that ended, wait or were parked, to be stored.
+    // Receives the histories of orders that ended, are waiting or need attention, for storage.
     std::function<void(std::vector<OrderHistory>)> on_histories;
-    // Submissions that wait for the disk; beyond, they are refused before anything is proposed.
+    // Maximum number of queued tasks. Further requests are rejected before anything is proposed.
     size_t inbox_max = 4'096;
-    // Less free space than this is left to what was accepted before: new orders are refused.
+    // Below this much free space, new orders are rejected so that accepted orders can finish.
     uint64_t disk_reserve_bytes = 64 << 20;
   };
 
-  // Projects what the log did; see projector.h. Called on the node's thread.
+  // Receives applied state transitions for projection (projector.h). Called on the node's thread.
   using OnTransitions = std::function<void(const std::vector<Transition>&)>;
-  // The log can take no more entries: the process must restart.
+  // Called once if the log cannot accept more entries. The process must restart.
   using OnFatal = std::function<void(const std::string& reason)>;
 
-  // `participants` outlives the node; `disk` is the node's alone.
+  // `participants` and `clock` must outlive the node.
   Node(Config config, std::unique_ptr<Disk> disk, Participants& participants,
        const base::Clock& clock);
-  // stop()
+  // Calls stop().
   ~Node();
   Node(const Node&) = delete;
   Node& operator=(const Node&) = delete;
 
-  // Reads the log and starts the thread; the only member of a group leads then. Whoever begins to
-  // lead first gives every order that is not retired to `on_transitions`, as it is now. `notes`
-  // gets what recovery has to say.
+  // Recovers the log and starts the node's thread. A single node is the leader when this returns.
+  // On becoming leader, a node first passes the current state of every unretired order to
+  // `on_transitions`. Appends recovery warnings to `notes`.
   absl::Status start(OnTransitions on_transitions, OnFatal on_fatal,
                      std::vector<std::string>& notes);
-  // Hands leadership over, finishes and answers what was asked before; later calls are refused.
+  // Transfers leadership and completes the pending requests. Later requests are rejected.
   // Idempotent.
   void stop();
 
-  // An error status: the log failed, nobody knows whether the order is in it.
+  // Submits an order. An error status means that the order may or may not be in the log.
   void submit(Submit submit, Replica::Done<Submitted> done);
-  // UNAVAILABLE when the node is stopping or overloaded, or no majority answers.
+  // Reads an order linearizably. Returns UNAVAILABLE if the node is stopping or overloaded, or if
+  // no majority responds.
   void find(base::OrderId id, Replica::Done<Found> done);
-  // What an operator asks (admin_commands.h); done once the entry is durable and applied.
+  // Operator commands (admin_commands.h). `done` runs once the entry is durable and applied.
   void retry(base::OrderId id, AdminDone done);
   void abort(base::OrderId id, AdminDone done);
-  void cancel(base::OrderId id, AdminDone done);  // what its customer asks
-  // Empty: unknown to the machine.
+  void cancel(base::OrderId id, AdminDone done);  // on behalf of the customer
+  // Returns an order's details, or empty if the state machine does not have it.
   void describe(base::OrderId id, Replica::Done<std::optional<OrderDetail>> done);
-  // The terminal rows of these orders are durable.
+  // Reports that the terminal rows of these orders are durable in the database.
   void projected(std::vector<RetiredOrder> orders);
   void on_database(DatabaseReading reading);
 
-  // What a peer sent, and what it told of itself. Dropped when too much waits.
+  // Delivers messages and metadata from a peer. Drops them if the task queue is too long.
   void deliver(raft::NodeId from, std::vector<Member::Content> letters, Tidings tidings);
-  // What an operator asks about the group; `address` of one that is added.
-  void change_group(GroupChange change, raft::NodeId id, std::string address, AdminDone done);
-  // The queue's settings as `edit` changes them, now; empty: this member does not lead.
+  // Changes the membership or transfers leadership. `address` is used only when adding a member.
+  void change_group(ClusterChange change, raft::NodeId id, std::string address, AdminDone done);
+  // Applies `edit` to the queue settings. `done` receives the new settings, or empty if this member
+  // is not the leader.
   void configure(std::function<void(Configure&)> edit,
                  Replica::Done<std::optional<Configure>> done);
 
   Status status() const;
-  // Replicated time now, for others to reckon by. Empty while this node does not lead or does not
-  // know yet what has passed.
+  // Returns the current replicated time, or empty unless this node is the leader and its clock is
+  // synchronised.
   std::optional<base::WallMs> time_ms() const;
 
  private:
-  // Posts `task`, which answers through `done`; or says that it cannot.
+  // Posts `task`, which must call `done`. Calls `done` with UNAVAILABLE if the queue is full or
+  // closed.
   template <class Answer>
   void ask(const Replica::Done<Answer>& done, Inbox::Task task);
   void run();
@@ -189,8 +194,8 @@ class Node {
 
   // node_cluster.cc
   bool alone() const { return replica_->member().alone(); }
-  // Nobody waits for the ticks of who leads itself alone. The last one of a group that others have
-  // left must first be elected.
+  // A single node needs no ticks once it is the leader. The last member of a shrunken cluster needs
+  // them to get elected.
   bool ticks() const { return !alone() || !replica_->leading(); }
   void tick();
   void write_aside();
@@ -215,29 +220,29 @@ class Node {
   OnTransitions on_transitions_;
   OnFatal on_fatal_;
   std::thread thread_;
-  base::WorkerPool log_writer_{"log", 1, 1};  // its thread is made when others are led
-  std::thread snapshot_writer_;  // started and joined by the node's thread, at last by stop()
+  base::WorkerPool log_writer_{"log", 1, 1};  // starts its thread on first use
+  std::thread snapshot_writer_;  // started and joined by the node's thread; last joined by stop()
 
   // Owned by the node's thread once it runs.
   std::unique_ptr<Replica> replica_;
-  base::SteadyMs disk_due_ms_ = 0;  // when the disk is looked at again
-  Disk::Space database_space_;      // as last heard
-  std::string disk_full_;           // why no new order is taken
+  base::SteadyMs disk_due_ms_ = 0;  // time of the next disk space check
+  Disk::Space database_space_;  // last reported value
+  std::string disk_full_;  // reason for rejecting new orders; empty if there is space
   uint64_t calls_failed_ = 0;
   base::DurationMs recovery_ms_ = 0;
   base::DurationMs log_write_ms_ = 0, apply_ms_ = 0;
-  std::optional<base::SteadyMs> writing_since_ms_;  // on the log's thread
+  std::optional<base::SteadyMs> writing_since_ms_;  // start of the write on the writer thread
   uint64_t snapshots_ = 0, snapshots_failed_ = 0, snapshot_bytes_ = 0;
   base::DurationMs snapshot_encode_ms_ = 0;
   bool failed_ = false;
   base::SteadyMs tick_due_ms_ = 0, group_due_ms_ = 0;
-  base::SteadyMs led_ms_ = 0;  // when somebody last did
+  base::SteadyMs led_ms_ = 0;  // when a leader was last known
   std::shared_ptr<const GroupView> group_;
-  std::optional<std::promise<void>> left_;  // kept when nobody waits for this leader any more
+  std::optional<std::promise<void>> left_;  // set once shutdown has drained all requests
 
-  mutable std::mutex status_mutex_;  // guards what follows
+  mutable std::mutex status_mutex_;  // guards the fields below
   Status published_;
-  std::optional<base::DurationMs> time_ahead_ms_;  // of the steady clock; empty: not to be told
+  std::optional<base::DurationMs> time_ahead_ms_;  // replicated minus steady time; see time_ms()
 };
 
 }  // namespace bookstore::order_executor

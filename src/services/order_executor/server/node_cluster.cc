@@ -1,4 +1,4 @@
-// The node among others: ticks, letters, and a thread that writes meanwhile.
+// The cluster-facing part of Node: ticks, peer messages, the writer thread and shutdown.
 #include <algorithm>
 #include <chrono>
 #include <utility>
@@ -9,12 +9,12 @@
 namespace bookstore::order_executor {
 namespace {
 
-constexpr base::DurationMs kLeaveMs = 2'000;  // an election and some patience
+constexpr base::DurationMs kLeaveMs = 2'000;  // one election plus a margin
 constexpr base::DurationMs kLookAtGroupMs = 200;
-// A disk that takes so long for one write has no business under a leader: nothing is applied here
-// meanwhile, so every order waits, and others have what it takes.
+// A leader whose log write takes longer than this transfers leadership. It applies nothing during
+// the write, so all orders wait, although the other members could commit them.
 constexpr base::DurationMs kStalledMs = 500;
-// Letters that wait for a node that does not get to them are worth less than newer ones.
+// Peer messages are dropped beyond this queue length; Raft retransmits them.
 constexpr size_t kLettersMax = 16'384;
 
 }  // namespace
@@ -31,15 +31,15 @@ void Node::deliver(raft::NodeId from, std::vector<Member::Content> letters, Tidi
       kLettersMax);
 }
 
-void Node::change_group(GroupChange change, raft::NodeId id, std::string address, AdminDone done) {
+void Node::change_group(ClusterChange change, raft::NodeId id, std::string address, AdminDone done) {
   ask(done, [this, change, id, address = std::move(address), done] {
     if (config_.peers == nullptr) {
-      const Refusal lone{"lone", "this order executor was started without an address for others"};
+      const Refusal lone{"no_transport", "this order executor was started without a peer address"};
       return done(AdminAnswer{AdminAnswer::Outcome::kRefused, lone, {}});
     }
-    if (change == GroupChange::kAdd) config_.peers->meet(id, address);
+    if (change == ClusterChange::kAdd) config_.peers->meet(id, address);
     const auto tell = [this, done](const absl::StatusOr<AdminAnswer>& answer) {
-      group_due_ms_ = 0;  // whoever asks next sees the change
+      group_due_ms_ = 0;  // refresh the view so that the next Status shows the change
       done(answer);
     };
     replica_->change_group(change, id, tell, clock_.steady_ms());
@@ -55,8 +55,8 @@ void Node::tick() {
   look_at_group();
   const base::SteadyMs now_ms = clock_.steady_ms();
   if (!ticks() || now_ms < tick_due_ms_) return;
-  // Ticks that were missed are not made up for: a process that stood still would depose a leader
-  // that it has only not heard yet.
+  // Missed ticks are skipped. Otherwise a process that was paused would start an election before
+  // reading the leader's queued heartbeats.
   tick_due_ms_ = std::max(tick_due_ms_ + config_.tick_ms, now_ms + config_.tick_ms / 2);
   replica_->tick(now_ms);
   const bool stalled = writing_since_ms_ && now_ms - *writing_since_ms_ > kStalledMs;
@@ -67,7 +67,7 @@ void Node::tick() {
   }
 }
 
-// One write is under way at a time; what comes meanwhile shares the next.
+// One write is in flight at a time. Entries that arrive meanwhile share the next one.
 void Node::write_aside() {
   const std::shared_ptr<const GroupLog::Write> write = replica_->next_write();
   if (write == nullptr) {
@@ -78,16 +78,17 @@ void Node::write_aside() {
   const bool taken = log_writer_.try_submit([this, inbox = inbox_, write] {
     const base::SteadyMs begun_ms = clock_.steady_ms();
     const absl::Status status = replica_->write(*write);
-    // `this` is used only on the node's own thread, which a closed inbox never reaches again.
+    // `this` is used only on the node's thread, which runs no tasks after the queue has closed.
     inbox->post([this, write, status, begun_ms] {
       writing_since_ms_.reset();
       written(*write, status, begun_ms);
     });
   });
-  BOOKSTORE_CHECK(taken, "the log's thread has nothing else to do");
+  BOOKSTORE_CHECK(taken, "the log writer must be idle when a write starts");
 }
 
-// Before the inbox closes: who leads hands over, and whoever waits for an entry is answered.
+// Runs before the task queue closes. Transfers leadership and waits up to kDrainTimeoutMs for
+// pending entries.
 void Node::leave() {
   if (!thread_.joinable()) return;
   std::promise<void> left;

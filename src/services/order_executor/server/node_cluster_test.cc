@@ -1,4 +1,4 @@
-// Several nodes, each with its threads and its disk, and letters that reach whoever is there.
+// Tests clusters of Nodes with real threads, simulated disks and an in-memory network.
 #include <gtest/gtest.h>
 
 #include <condition_variable>
@@ -14,7 +14,7 @@
 namespace bookstore::order_executor {
 namespace {
 
-// Who is there, by number. Any thread.
+// Delivers messages between the attached nodes. Thread-safe.
 class Post {
  public:
   void enter(raft::NodeId id, Node* node) {
@@ -59,7 +59,7 @@ class PostPeers final : public Peers {
   std::function<void(raft::NodeId)> on_unreachable_;
 };
 
-// Whoever syncs waits while it is closed.
+// Blocks sync() calls while it is closed.
 class Gate {
  public:
   void set_open(bool open) {
@@ -73,7 +73,7 @@ class Gate {
   }
 
  private:
-  std::mutex mutex_;  // guards what follows
+  std::mutex mutex_;  // guards the fields below
   std::condition_variable changed_;
   bool open_ = true;
 };
@@ -124,7 +124,7 @@ class NodeGroupTest : public testing::Test {
  protected:
   struct One {
     std::shared_ptr<SimulatedDisk> disk;
-    Gate gate;  // of its disk
+    Gate gate;  // stalls this member's disk
     std::unique_ptr<PostPeers> peers;
     std::unique_ptr<Node> node;
   };
@@ -151,7 +151,7 @@ class NodeGroupTest : public testing::Test {
     node->on_database({clock_.wall_ms(), clock_.wall_ms()});
     post_.enter(id, node);
   }
-  // As a process that is killed: nobody hears of it any more.
+  // Simulates a killed process: disconnects the node before destroying it.
   void kill(raft::NodeId id) {
     post_.leave(id);
     ones_.at(id).node.reset();
@@ -161,7 +161,7 @@ class NodeGroupTest : public testing::Test {
     for (auto& [id, one] : ones_) one.node.reset();
   }
 
-  // Its process would end now.
+  // Records a fatal error, on which a real process would exit.
   void on_death(raft::NodeId id, const std::string& reason) {
     const std::lock_guard lock(deaths_mutex_);
     EXPECT_EQ(id, mortal_) << reason;
@@ -180,7 +180,7 @@ class NodeGroupTest : public testing::Test {
     if (!done.empty()) node.projected(done);
   }
 
-  // Until it is so, within patience.
+  // Polls until `condition` holds. Returns false on timeout.
   static bool soon(const std::function<bool()>& is_so) {
     const auto until = std::chrono::steady_clock::now() + kPatience;
     while (!is_so()) {
@@ -200,16 +200,16 @@ class NodeGroupTest : public testing::Test {
     return static_cast<size_t>(std::count_if(group->members.begin(), group->members.end(),
                                              [](const auto& one) { return !one.learner; }));
   }
-  // As the member `at` says of the member `id`.
+  // Returns true if member `at` reports member `id` as active.
   bool answers(raft::NodeId at, raft::NodeId id) {
     const auto group = ones_.at(at).node->status().group;
     return std::any_of(group->members.begin(), group->members.end(),
                        [id](const auto& one) { return one.id == id && one.active; });
   }
-  Node::AdminAnswer change(GroupChange change, raft::NodeId id) {
+  Node::AdminAnswer change(ClusterChange change, raft::NodeId id) {
     using Outcome = Node::AdminAnswer::Outcome;
     Node::AdminAnswer answer;
-    // Of whoever leads; an election may come in between.
+    // Retry on the current leader, because an election may intervene.
     EXPECT_TRUE(soon([&] {
       const raft::NodeId at = leader();
       if (at == raft::kNobody) return false;
@@ -218,30 +218,31 @@ class NodeGroupTest : public testing::Test {
                                       [&told](auto result) { told.set_value(result); });
       auto future = told.get_future();
       BOOKSTORE_CHECK(future.wait_for(kPatience) == std::future_status::ready,
-                      "the group stands still");
+                      "the cluster change timed out");
       const auto heard = future.get();
       if (heard.ok()) answer = *heard;
       return heard.ok() && answer.outcome != Outcome::kNotLeader;
     }));
     return answer;
   }
-  // Until that one leads; a busy machine may have elected another meanwhile.
+  // Transfers leadership until `id` is the leader. On a busy host another member may win an
+  // election first.
   void let_lead(raft::NodeId id) {
     ASSERT_TRUE(soon([&] {
-      if (leader() != id) change(GroupChange::kLead, id);
+      if (leader() != id) change(ClusterChange::kLead, id);
       return leader() == id;
     }));
   }
-  // The only member takes in two more.
+  // Bootstraps member 1 and adds members 2 and 3.
   void found_three() {
     start(1);
     start(2);
     start(3);
     for (const raft::NodeId id : {2, 3}) {
       ASSERT_TRUE(soon([&] {
-        const auto answer = change(GroupChange::kAdd, id);
+        const auto answer = change(ClusterChange::kAdd, id);
         return answer.outcome == Node::AdminAnswer::Outcome::kDone ||
-               answer.refusal.code == "member";
+               answer.refusal.code == "already_member";
       }));
     }
     ASSERT_TRUE(soon([&] { return voters(1) == 3; }));
@@ -269,12 +270,12 @@ class NodeGroupTest : public testing::Test {
   base::SystemClock clock_;
   InstantParticipants participants_;
   std::map<raft::NodeId, One> ones_;
-  std::mutex deaths_mutex_;  // guards what follows
+  std::mutex deaths_mutex_;  // guards the fields below
   raft::NodeId mortal_ = raft::kNobody;
   std::string death_;
 };
 
-TEST_F(NodeGroupTest, AnOrderOutlivesTheLeaderThatAcceptedIt) {
+TEST_F(NodeGroupTest, AcceptedOrderSurvivesLeaderCrash) {
   found_three();
   let_lead(1);
   ASSERT_EQ(submit(1, "a")->outcome, Node::Outcome::kAccepted);
@@ -283,7 +284,7 @@ TEST_F(NodeGroupTest, AnOrderOutlivesTheLeaderThatAcceptedIt) {
   kill(1);
   ASSERT_TRUE(soon([&] { return leader() != raft::kNobody; }));
   EXPECT_GT(ones_.at(leader()).node->status().term, term);
-  // Whichever member is asked, and whoever finished it: the order is there and comes to its end.
+  // The order completes under the new leader and is visible on the follower.
   EXPECT_TRUE(soon([&] {
     const auto found = find(leader() == 2 ? 3 : 2, "a");
     return found.ok() && found->known && found->known->state == State::kCompleted;
@@ -293,10 +294,10 @@ TEST_F(NodeGroupTest, AnOrderOutlivesTheLeaderThatAcceptedIt) {
   EXPECT_TRUE(soon([&] {
     const auto found = find(1, "c");
     return found.ok() && found->known && found->known->state == State::kCompleted;
-  })) << "who was away catches up";
+  })) << "the restarted member must catch up";
 }
 
-TEST_F(NodeGroupTest, WhoStopsHandsOverAndAnswersFirst) {
+TEST_F(NodeGroupTest, StoppingLeaderCompletesRequestsAndTransfersLeadership) {
   found_three();
   let_lead(1);
   std::promise<absl::StatusOr<Node::Submitted>> answer;
@@ -315,7 +316,7 @@ TEST_F(NodeGroupTest, WhoStopsHandsOverAndAnswersFirst) {
   EXPECT_TRUE(soon([&] { return leader() == 2 || leader() == 3; }));
 }
 
-TEST_F(NodeGroupTest, WithoutAMajorityNobodyAnswersAndEachSaysWhy) {
+TEST_F(NodeGroupTest, MinorityRejectsRequestsAndReportsReason) {
   found_three();
   kill(2);
   kill(3);
@@ -324,25 +325,25 @@ TEST_F(NodeGroupTest, WithoutAMajorityNobodyAnswersAndEachSaysWhy) {
   EXPECT_FALSE(find(1, "a").ok());
   EXPECT_TRUE(soon([&] {
     return ones_.at(1).node->status().not_ready_reason ==
-           "no_leader: 1 of 3 members answer each other, 2 are needed";
+           "no_leader: 1 of 3 members are reachable, 2 are needed";
   })) << ones_.at(1).node->status().not_ready_reason;
 }
 
-TEST_F(NodeGroupTest, AnOperatorChangesTheGroupAndIsToldWhatCannotBe) {
+TEST_F(NodeGroupTest, ValidatesAndAppliesClusterChanges) {
   found_three();
-  EXPECT_EQ(change(GroupChange::kAdd, 2).refusal.code, "member");
-  EXPECT_EQ(change(GroupChange::kRemove, 9).refusal.code, "unknown_member");
-  EXPECT_EQ(change(GroupChange::kLead, 1).refusal.code, "leads");
-  EXPECT_EQ(change(GroupChange::kLead, 3).outcome, Node::AdminAnswer::Outcome::kDone);
+  EXPECT_EQ(change(ClusterChange::kAdd, 2).refusal.code, "already_member");
+  EXPECT_EQ(change(ClusterChange::kRemove, 9).refusal.code, "unknown_member");
+  EXPECT_EQ(change(ClusterChange::kLead, 1).refusal.code, "already_leader");
+  EXPECT_EQ(change(ClusterChange::kLead, 3).outcome, Node::AdminAnswer::Outcome::kDone);
   ASSERT_TRUE(soon([&] { return leader() == 3 && answers(3, 2); }));
   kill(2);
   ASSERT_TRUE(soon([&] { return !answers(3, 2); }));
-  EXPECT_EQ(change(GroupChange::kRemove, 1).refusal.code, "no_majority");
-  EXPECT_EQ(change(GroupChange::kRemove, 2).outcome, Node::AdminAnswer::Outcome::kDone);
+  EXPECT_EQ(change(ClusterChange::kRemove, 1).refusal.code, "no_majority");
+  EXPECT_EQ(change(ClusterChange::kRemove, 2).outcome, Node::AdminAnswer::Outcome::kDone);
   EXPECT_TRUE(soon([&] { return voters(3) == 2; }));
 }
 
-TEST_F(NodeGroupTest, WhoseDiskStandsStillLeadsNoMoreAndComesBack) {
+TEST_F(NodeGroupTest, LeaderWithStalledDiskStepsDownAndCatchesUp) {
   found_three();
   let_lead(1);
   ones_.at(1).gate.set_open(false);
@@ -355,39 +356,39 @@ TEST_F(NodeGroupTest, WhoseDiskStandsStillLeadsNoMoreAndComesBack) {
   EXPECT_TRUE(soon([&] {
     const auto found = find(1, "b");
     return found.ok() && found->known.has_value();
-  })) << "it has what came meanwhile";
+  })) << "the former leader must catch up";
 }
 
-TEST_F(NodeGroupTest, WhoseStateIsWrongStandsAsideAndTakesTheLeaders) {
+TEST_F(NodeGroupTest, DivergedMemberHaltsAndRecoversFromLeader) {
   found_three();
   let_lead(1);
   kill(2);
   change_state(*ones_.at(2).disk);
   mortal_ = 2;
   start(2);
-  // States are compared as they change.
+  // A new hash round starts only after the applied index changes.
   ASSERT_EQ(submit(leader(), "a")->outcome, Node::Outcome::kAccepted);
   ASSERT_TRUE(soon([&] { return !death().empty(); }));
-  EXPECT_NE(death().find("state_differs: after entry"), std::string::npos) << death();
+  EXPECT_NE(death().find("state_hash_mismatch: after entry"), std::string::npos) << death();
   EXPECT_TRUE(soon([&] { return !ones_.at(1).node->status().differences.empty(); }));
   kill(2);
-  start(2);  // as its supervisor would
+  start(2);  // the supervisor's restart
   ASSERT_EQ(submit(leader(), "b")->outcome, Node::Outcome::kAccepted);
   EXPECT_TRUE(soon([&] {
     const Node::Status status = ones_.at(1).node->status();
     return status.differences.empty() && status.states.answers.size() == 3;
-  })) << "it has the same state as the others";
+  })) << "the state hashes must match after recovery";
   EXPECT_EQ(ones_.at(1).node->status().differences_found, 1u);
   EXPECT_TRUE(find(2, "b")->known.has_value());
 }
 
-TEST_F(NodeGroupTest, TheLastOneOfAGroupGoesOnAlone) {
+TEST_F(NodeGroupTest, ClusterShrinksToSingleNode) {
   found_three();
   for (const raft::NodeId last : {3, 2}) {
     let_lead(last);
-    ASSERT_TRUE(soon([&] {  // "changing" at times
-      return change(GroupChange::kRemove, last).outcome == Node::AdminAnswer::Outcome::kDone;
-    })) << "the leader itself may go";
+    ASSERT_TRUE(soon([&] {  // may be rejected with change_in_progress
+      return change(ClusterChange::kRemove, last).outcome == Node::AdminAnswer::Outcome::kDone;
+    })) << "the leader can remove itself";
     ASSERT_TRUE(soon([&] { return leader() != last && leader() != raft::kNobody; }));
   }
   EXPECT_EQ(submit(1, "a")->outcome, Node::Outcome::kAccepted);

@@ -1,4 +1,4 @@
-// A disk that fills up and is emptied again, without a restart.
+// Tests that a Node handles a full disk and recovers without a restart.
 #include "tests/fakes/order_executor/node_fixture.h"
 
 namespace bookstore::order_executor {
@@ -6,7 +6,7 @@ namespace {
 
 class NodeDiskTest : public NodeTest {
  protected:
-  // Until the node has looked at its disk again.
+  // Advances the clock and waits until the node has checked its disk space again.
   void let_it_look() {
     clock_.pass(2'000);
     auto turned = std::make_shared<std::promise<void>>();
@@ -15,7 +15,7 @@ class NodeDiskTest : public NodeTest {
   }
 };
 
-TEST_F(NodeDiskTest, AFullDiskRefusesNewOrdersFinishesTheOthersAndTakesNewOnesWhenThereIsRoom) {
+TEST_F(NodeDiskTest, FullDiskRejectsOnlyNewOrdersUntilSpaceIsFreed) {
   participants_.set_away(true);
   start();
   for (int i = 0; i < 20; ++i) {
@@ -43,7 +43,7 @@ TEST_F(NodeDiskTest, AFullDiskRefusesNewOrdersFinishesTheOthersAndTakesNewOnesWh
   EXPECT_EQ(node_->status().not_ready_reason, "");
 }
 
-TEST_F(NodeDiskTest, TheDatabasesDiskCountsAsMuch) {
+TEST_F(NodeDiskTest, FullDatabaseDiskRejectsNewOrders) {
   start();
   node_->on_database({clock_.wall_ms(), clock_.wall_ms(), {5 << 20, "/var/lib/postgresql"}});
   let_it_look();

@@ -1,4 +1,4 @@
-// What the node knows of its surroundings, and what it says of itself.
+// The part of Node that checks disk space and publishes the status.
 #include <cstdlib>
 #include <utility>
 
@@ -15,9 +15,8 @@ constexpr base::DurationMs kLookAtDiskMs = 1'000;
 
 }  // namespace
 
-// New orders are refused while there is still room to finish the accepted ones, in the log and in
-// the database: then neither meets the error that would stop it. When there is room again it goes
-// on.
+// Rejects new orders while the log and the database still have space to finish the accepted ones,
+// so that neither hits a fatal write error. Accepts orders again once space is available.
 void Node::look_at_disk() {
   const base::SteadyMs now_ms = clock_.steady_ms();
   if (now_ms < disk_due_ms_) return;
@@ -41,12 +40,12 @@ void Node::look_at_disk() {
 
 std::string Node::disk_full(const char* whose, const Disk::Space& space) const {
   return absl::StrCat("disk_full: ", whose, " has ", base::mebibytes(space.free_bytes), " left in ",
-                      space.folder, "; new orders are refused until ",
+                      space.folder, "; new orders are rejected until ",
                       base::mebibytes(config_.disk_reserve_bytes),
-                      " are free, accepted ones are finished");
+                      " are free, accepted orders still complete");
 }
 
-// Without it a restart asks the database's clock what has passed.
+// Best effort: without a checkpoint, a restart derives the elapsed time from the database's clock.
 void Node::leave_time_mark() {
   const auto mark = replica_->take_mark();
   if (mark) (void)save_time_mark(*disk_, *mark);
@@ -56,11 +55,11 @@ std::string Node::not_ready_reason() const {
   if (!replica_->health().ok()) return base::describe(replica_->health());
   if (!replica_->outdated().empty()) return replica_->outdated();
   if (replica_->fenced_off()) {
-    return "a participant knows a newer leader: another executor works on this database, or this "
-           "log is not its newest";
+    return "a participant has seen a newer leader: another executor uses this database, or this "
+           "log is out of date";
   }
   if (group_ && group_->outside) {
-    return "this member belongs to no group yet: add it with `bookstorectl cluster add`";
+    return "this member is not in a cluster yet: add it with `bookstorectl cluster add`";
   }
   if (!alone() && group_ && group_->leader_id == raft::kNobody) return no_leader_reason();
   return disk_full_;
@@ -75,18 +74,18 @@ std::string Node::no_leader_reason() const {
     ++voters;
     heard += member.id == config_.replica.member.raft.id || member.active ? 1 : 0;
   }
-  return absl::StrCat("no_leader: ", heard, " of ", voters, " members answer each other, ",
+  return absl::StrCat("no_leader: ", heard, " of ", voters, " members are reachable, ",
                       voters / 2 + 1, " are needed");
 }
 
-// One member leads whatever its clock says: replicated time does not follow it.
+// Clock skew is only a warning, because replicated time does not follow the wall clock.
 std::string Node::warning() const {
   if (!replica_->differences().empty()) {
     return order_executor::describe(replica_->differences().begin()->second);
   }
   if (!replica_->time().skewed()) return "";
   const base::DurationMs ahead_ms = -replica_->time().offset_ms().value_or(0);
-  return absl::StrCat("this machine's clock is ", std::abs(ahead_ms) / 1'000, " s ",
+  return absl::StrCat("this host's clock is ", std::abs(ahead_ms) / 1'000, " s ",
                       ahead_ms > 0 ? "ahead of" : "behind", " the database's");
 }
 
@@ -103,7 +102,7 @@ void Node::publish() {
   now.member = config_.replica.member.raft.id;
   now.group = group_;
   now.committed_index = replica_->member().node().core().log().committed();
-  now.vacant_ms = clock_.steady_ms() - led_ms_;
+  now.leaderless_ms = clock_.steady_ms() - led_ms_;
   now.leader = replica_->leading();
   now.term = replica_->term();
   now.last_index = replica_->member().log().storage().last_index();

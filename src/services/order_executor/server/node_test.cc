@@ -1,10 +1,10 @@
-// The node as its service sees it.
+// Tests a single Node through the interface that the gRPC service uses.
 #include "tests/fakes/order_executor/node_fixture.h"
 
 namespace bookstore::order_executor {
 namespace {
 
-TEST_F(NodeTest, AnAcceptedOrderIsExecutedToItsEnd) {
+TEST_F(NodeTest, AcceptedOrderRunsToCompletion) {
   start();
   const auto submitted = submit(order("a"));
   ASSERT_TRUE(submitted.ok());
@@ -21,7 +21,7 @@ TEST_F(NodeTest, AnAcceptedOrderIsExecutedToItsEnd) {
   EXPECT_EQ(node_->status().clocks_lost, 0u);
 }
 
-TEST_F(NodeTest, TheClocksOfAnOrderAreOneHistory) {
+TEST_F(NodeTest, VectorClocksOfOrderFormOneHistory) {
   start();
   const auto submitted = submit(order("a"));
   const auto reply = VectorClock::decode(submitted->clock);
@@ -39,7 +39,7 @@ TEST_F(NodeTest, TheClocksOfAnOrderAreOneHistory) {
   EXPECT_EQ(end->at("executor-1.1"), 3u + 1 + 8 + 1 + 1);
 }
 
-TEST_F(NodeTest, AnOperatorCancelsAWaitingOrderAndIsToldWhatNobodyCanUndo) {
+TEST_F(NodeTest, AbortCancelsWaitingOrderAndRejectsFinishedOrder) {
   using Outcome = Node::AdminAnswer::Outcome;
   start();
   ASSERT_TRUE(submit(order("done")).ok());
@@ -47,7 +47,7 @@ TEST_F(NodeTest, AnOperatorCancelsAWaitingOrderAndIsToldWhatNobodyCanUndo) {
   EXPECT_EQ(abort("done").refusal.code, "finished");
   EXPECT_EQ(abort("nobody").outcome, Outcome::kUnknownOrder);
   participants_.set_away(true);
-  // One goes ahead to see; the next waits until it is back.
+  // The first order is dispatched as a probe; the second waits until the participants recover.
   ASSERT_TRUE(submit(order("first")).ok());
   ASSERT_TRUE(reaches("first", State::kExecuting));
   ASSERT_TRUE(submit(order("second")).ok());
@@ -56,7 +56,7 @@ TEST_F(NodeTest, AnOperatorCancelsAWaitingOrderAndIsToldWhatNobodyCanUndo) {
   EXPECT_EQ(canceled.known.state, State::kCanceled);
   const auto aborted = abort("first");
   EXPECT_EQ(aborted.outcome, Outcome::kDone);
-  EXPECT_EQ(aborted.known.state, State::kExecuting) << "it is still to be undone";
+  EXPECT_EQ(aborted.known.state, State::kExecuting) << "the abort has not reached the participants yet";
   EXPECT_EQ(abort("first").refusal.code, "decided_abort");
   participants_.set_away(false);
   EXPECT_TRUE(reaches("first", State::kFailed));
@@ -66,7 +66,7 @@ TEST_F(NodeTest, AnOperatorCancelsAWaitingOrderAndIsToldWhatNobodyCanUndo) {
   EXPECT_EQ(node_->status().illegal, 0u);
 }
 
-TEST_F(NodeTest, ARetriedOrderGoesOnFromWhereItWasParked) {
+TEST_F(NodeTest, RetryResumesOrderThatNeedsAttention) {
   using Outcome = Node::AdminAnswer::Outcome;
   participants_.set_contradicting(true);
   start();
@@ -83,7 +83,7 @@ TEST_F(NodeTest, ARetriedOrderGoesOnFromWhereItWasParked) {
   EXPECT_EQ(retry("a").refusal.code, "finished");
 }
 
-TEST_F(NodeTest, ItTakesSnapshotsAndStartsFromThem) {
+TEST_F(NodeTest, TakesSnapshotsAndRestartsFromThem) {
   std::atomic<uint64_t> reported = 0;
   config_.replica.member.snapshot_every = 20;
   config_.on_snapshot = [&](const Node::SnapshotReport& report) {
@@ -93,7 +93,7 @@ TEST_F(NodeTest, ItTakesSnapshotsAndStartsFromThem) {
   };
   start();
   uint64_t orders = 0;
-  // Each order is several entries; a snapshot is written while the next orders go on.
+  // Each order produces several entries. Snapshots are saved while later orders execute.
   while (reported < 3 && orders < 1'000) {
     const std::string id = absl::StrCat("a", ++orders);
     ASSERT_EQ(submit(order(id))->outcome, Node::Outcome::kAccepted);
@@ -109,10 +109,10 @@ TEST_F(NodeTest, ItTakesSnapshotsAndStartsFromThem) {
   EXPECT_GE(node_->status().snapshot_index, before.snapshot_index);
   EXPECT_EQ(submit(order("a1"))->outcome, Node::Outcome::kKnown);
   EXPECT_EQ(submit(order(absl::StrCat("a", orders)))->known.state, State::kCompleted);
-  node_->stop();  // before what it reports to
+  node_->stop();  // stop before `reported` is destroyed
 }
 
-TEST_F(NodeTest, WhileParticipantsAreAwayOrdersWaitAndARestartTakesThemUp) {
+TEST_F(NodeTest, OrdersWaitForParticipantsAndResumeAfterRestart) {
   participants_.set_away(true);
   start();
   for (int i = 0; i < 10; ++i) {
@@ -129,8 +129,8 @@ TEST_F(NodeTest, WhileParticipantsAreAwayOrdersWaitAndARestartTakesThemUp) {
   EXPECT_EQ(participants_.highest_fence(), 2u);
 }
 
-// Nobody asks it anything meanwhile: only the entry that tells the time can make it forget.
-TEST_F(NodeTest, WhileAFinishedIdIsKeptItTellsTheTime) {
+// No requests arrive during the wait, so only an AdvanceTime entry can expire the id.
+TEST_F(NodeTest, TimeEntriesExpireFinishedIds) {
   start();
   Submit soon = order("a");
   soon.accept_before_ms = clock_.wall_ms() + 300;
@@ -146,11 +146,11 @@ TEST_F(NodeTest, WhileAFinishedIdIsKeptItTellsTheTime) {
   EXPECT_EQ(submit(soon)->outcome, Node::Outcome::kExpired);
 }
 
-TEST_F(NodeTest, ADiskErrorAnswersUnknownAndEndsTheProcess) {
+TEST_F(NodeTest, DiskErrorGivesUnknownOutcomeAndIsFatal) {
   start();
   disk_->fail_next_sync();
   const auto submitted = submit(order("a"));
-  EXPECT_FALSE(submitted.ok()) << "nobody knows whether the order is in the log";
+  EXPECT_FALSE(submitted.ok()) << "the order may or may not be in the log";
   auto reason = fatal_.get_future();
   ASSERT_EQ(reason.wait_for(kPatience), std::future_status::ready);
   EXPECT_NE(reason.get().find("first disk error"), std::string::npos);
@@ -159,7 +159,7 @@ TEST_F(NodeTest, ADiskErrorAnswersUnknownAndEndsTheProcess) {
   EXPECT_FALSE(node_->status().leader);
 }
 
-TEST_F(NodeTest, AParticipantThatKnowsANewerLeaderEndsOurLeading) {
+TEST_F(NodeTest, FencedOffLeaderStopsAcceptingOrders) {
   participants_.set_fenced(true);
   start();
   ASSERT_EQ(submit(order("a"))->outcome, Node::Outcome::kAccepted);
@@ -169,16 +169,16 @@ TEST_F(NodeTest, AParticipantThatKnowsANewerLeaderEndsOurLeading) {
   }
   EXPECT_EQ(outcome, Node::Outcome::kNotLeader);
   node_->stop();
-  EXPECT_NE(node_->status().not_ready_reason.find("knows a newer leader"), std::string::npos);
+  EXPECT_NE(node_->status().not_ready_reason.find("has seen a newer leader"), std::string::npos);
 }
 
-TEST_F(NodeTest, AfterItsStopNothingIsTaken) {
+TEST_F(NodeTest, RejectsSubmitAfterStop) {
   start();
   node_->stop();
   EXPECT_EQ(submit(order("late"))->outcome, Node::Outcome::kNotLeader);
 }
 
-TEST_F(NodeTest, ManySubmissionsShareASync) {
+TEST_F(NodeTest, ConcurrentSubmitsShareSyncs) {
   start();
   constexpr int kOrders = 500;
   std::atomic<int> accepted = 0;
@@ -193,7 +193,7 @@ TEST_F(NodeTest, ManySubmissionsShareASync) {
   ASSERT_TRUE(reaches(absl::StrCat("order-", kOrders - 1), State::kCompleted));
   node_->stop();
   const Node::Status end = node_->status();
-  // Submit, Decide and Finish of each order, and its share of Begin and Retire.
+  // Each order has Submit, Decide and Finish entries, plus a share of Begin and Retire entries.
   EXPECT_GT(end.log_entries, 3u * kOrders);
   EXPECT_LT(end.log_batches, end.log_entries / 4);
 }

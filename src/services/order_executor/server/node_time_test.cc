@@ -1,17 +1,17 @@
-// Replicated time follows what passes, not what a wall clock says.
+// Tests that replicated time follows elapsed time and ignores wall clock jumps.
 #include "tests/fakes/order_executor/node_fixture.h"
 
 namespace bookstore::order_executor {
 namespace {
 
 constexpr base::DurationMs kHour = 3'600'000;
-constexpr base::DurationMs kSoon = 60'000;  // a test's patience
+constexpr base::DurationMs kSoon = 60'000;  // allows for the test's own run time
 
 class NodeTimeTest : public NodeTest {
  protected:
-  // As the database's clock, which is this machine's, would be heard.
+  // Reports a database clock that equals this host's wall clock.
   void hear_database() { node_->on_database({clock_.wall_ms(), clock_.wall_ms()}); }
-  // What the node tells those who reckon by its time.
+  // Returns the replicated time that the node reports to clients.
   base::WallMs told() { return node_->time_ms().value(); }
   Submit order_until(const std::string& id, base::WallMs accept_before_ms) {
     Submit submit = order(id);
@@ -20,12 +20,12 @@ class NodeTimeTest : public NodeTest {
   }
 };
 
-TEST_F(NodeTimeTest, ALogBeginsWithTheDatabasesTime) {
+TEST_F(NodeTimeTest, NewLogStartsAtDatabaseTime) {
   start();
   EXPECT_NEAR(static_cast<double>(told()), static_cast<double>(clock_.wall_ms()), kSoon);
 }
 
-TEST_F(NodeTimeTest, AWallClockThatJumpsNeitherExpiresNorHoldsAnOrder) {
+TEST_F(NodeTimeTest, WallClockJumpDoesNotAffectOrderExpiry) {
   start();
   int orders = 0;
   for (const base::DurationMs jump_ms : {3 * kHour, -3 * kHour, -3 * kHour, 6 * kHour}) {
@@ -43,7 +43,7 @@ TEST_F(NodeTimeTest, AWallClockThatJumpsNeitherExpiresNorHoldsAnOrder) {
   }
 }
 
-TEST_F(NodeTimeTest, ARestartCountsByTheMachinesSteadyClockWhateverWasSetMeanwhile) {
+TEST_F(NodeTimeTest, ProcessRestartUsesSteadyClock) {
   config_.replica.boot = "this start of the machine";
   start();
   for (const base::DurationMs jump_ms : {3 * kHour, -6 * kHour}) {
@@ -57,22 +57,22 @@ TEST_F(NodeTimeTest, ARestartCountsByTheMachinesSteadyClockWhateverWasSetMeanwhi
   }
 }
 
-// Nobody can tell an hour without power from a clock that was set. What was on its way then is
-// refused as too late: it was promised to nobody.
-TEST_F(NodeTimeTest, AfterAnotherStartOfTheMachineTheDatabaseSaysWhatHasPassed) {
+// An hour without power cannot be distinguished from a clock change. Submits in flight at that time
+// expire, which is safe because they were never acknowledged.
+TEST_F(NodeTimeTest, HostRebootUsesDatabaseClock) {
   config_.replica.boot = "a start";
   start();
   clock_.jump_wall(3 * kHour);
   hear_database();
   const base::WallMs before_ms = told();
-  // The database's clock has been heard by now, and what it was ahead lies beside the log.
+  // Once this Submit returns, the database reading has been processed and its offset checkpointed.
   ASSERT_EQ(submit(order_until("a", before_ms + 120'000))->outcome, Node::Outcome::kAccepted);
   node_->stop();
   clock_.pass(kHour);
   config_.replica.boot = "the next";
   start();
   EXPECT_NEAR(static_cast<double>(told()), static_cast<double>(before_ms + kHour), kSoon)
-      << "not the three hours as well";
+      << "the three-hour jump must not count";
   EXPECT_EQ(submit(order_until("b", before_ms + 120'000))->outcome, Node::Outcome::kExpired);
 
   const base::WallMs later_ms = told();
@@ -80,17 +80,17 @@ TEST_F(NodeTimeTest, AfterAnotherStartOfTheMachineTheDatabaseSaysWhatHasPassed) 
   clock_.jump_wall(-3 * kHour);
   config_.replica.boot = "and the next";
   start();
-  EXPECT_NEAR(static_cast<double>(told()), static_cast<double>(later_ms), kSoon) << "never back";
+  EXPECT_NEAR(static_cast<double>(told()), static_cast<double>(later_ms), kSoon) << "replicated time must not go backwards";
   EXPECT_EQ(submit(order_until("c", told() + 120'000))->outcome, Node::Outcome::kAccepted);
 }
 
-TEST_F(NodeTimeTest, ALoneMemberLeadsWithAWrongClockAndSaysSo) {
+TEST_F(NodeTimeTest, SingleNodeWithClockSkewLeadsAndWarns) {
   start();
   node_->on_database({clock_.wall_ms() + kHour, clock_.wall_ms()});
   EXPECT_EQ(submit(order("a"))->outcome, Node::Outcome::kAccepted);
   EXPECT_TRUE(reaches("a", State::kCompleted));
   node_->stop();
-  EXPECT_EQ(node_->status().warning, "this machine's clock is 3600 s behind the database's");
+  EXPECT_EQ(node_->status().warning, "this host's clock is 3600 s behind the database's");
   EXPECT_EQ(node_->status().not_ready_reason, "");
 }
 

@@ -13,8 +13,8 @@ namespace {
 
 using std::chrono::milliseconds;
 
-// So long for each transition of the last batch. Above its reciprocal, 250 a second, the wait grows
-// to the most; below it shrinks to the least.
+// Linger time per transition of the previous batch. Above the reciprocal rate, 250 transitions per
+// second, the wait grows to its maximum; below it, the wait shrinks to its minimum.
 constexpr base::DurationMs kLingerEachMs = 4;
 
 }  // namespace
@@ -64,7 +64,7 @@ void Projector::run() {
   }
 }
 
-// Empty when stopping: what waits then is projected again by the next leader.
+// Returns an empty batch when stopping. The next leader projects the remaining transitions again.
 std::vector<orders::Transition> Projector::next_batch() {
   std::unique_lock lock(mutex_);
   if (failures_in_a_row_ > 0) {
@@ -99,7 +99,7 @@ void Projector::write(const std::vector<orders::Transition>& batch) {
   }
   BOOKSTORE_CRASH_AFTER(kProjection);
   if (report->illegal + report->unknown > 0) {
-    telemetry::log(telemetry::Level::kError, "projection_refused",
+    telemetry::log(telemetry::Level::kError, "projection_rejected",
                    {{"illegal", std::to_string(report->illegal)},
                     {"unknown", std::to_string(report->unknown)}});
   }

@@ -15,16 +15,17 @@
 
 namespace bookstore::order_executor {
 
-// Brings the log's transitions into the orders' rows, in batches, with the entry's index as
-// version; tells the node when terminal states are durable there, so that it retires them. Of
-// several waiting transitions of one order the newest counts, so what waits while the database is
-// away is bounded by the orders that are not retired. Owns a thread that blocks in the database.
+// Projects state transitions from the log into the orders table in batches, using the log index as
+// the row version. Reports durable terminal states to the node, which then retires those orders.
+// Only the newest pending transition per order is kept, so during a database outage the backlog is
+// bounded by the number of unretired orders. Owns one thread, which blocks on the database. add()
+// and counters() are thread-safe.
 class Projector {
  public:
   struct Config {
     size_t batch_max = orders::Store::kBatchMax;
-    // How long a batch waits to fill: longer when much is going on, for what happens to an order
-    // meanwhile is one write of its row instead of three.
+    // Bounds on how long a batch waits to fill. The wait grows under load, so that an order's
+    // transitions coalesce into one row update instead of three.
     base::DurationMs linger_ms = 20;
     base::DurationMs linger_max_ms = 150;
     base::DurationMs timeout_ms = 5'000;
@@ -35,22 +36,23 @@ class Projector {
     uint64_t batches = 0, applied = 0, known = 0, older = 0, illegal = 0, unknown = 0;
     uint64_t failures = 0, waiting = 0;
   };
-  // Writes one batch durably; an error says that nobody knows: it is written again.
+  // Writes one batch durably. After an error the outcome is unknown, and the batch is retried.
   using Write = std::function<absl::StatusOr<orders::ProjectionReport>(
       const std::vector<orders::Transition>&, base::Deadline)>;
   using OnDurable = std::function<void(std::vector<RetiredOrder>)>;
 
   Projector(Config config, Write write, const base::Clock& clock);
-  // stop()
+  // Calls stop().
   ~Projector();
   Projector(const Projector&) = delete;
   Projector& operator=(const Projector&) = delete;
 
-  // `on_durable` runs on this thread, with orders whose terminal state is durable and the newest
-  // accept_before of their rows.
+  // Starts the thread. `on_durable` runs on it and receives the orders whose terminal state is
+  // durable, with the newest accept_before of their rows.
   void start(OnDurable on_durable);
+  // Joins the thread. Pending transitions are dropped; the next leader projects them again.
   void stop();
-  // Any thread; never blocks. Allowed before start().
+  // Queues transitions without waiting for the database. May be called before start().
   void add(const std::vector<Transition>& transitions);
 
   Counters counters() const;
@@ -68,12 +70,12 @@ class Projector {
   OnDurable on_durable_;
   std::thread thread_;
 
-  mutable std::mutex mutex_;  // guards what follows
+  mutable std::mutex mutex_;  // guards the fields below
   std::condition_variable changed_;
   std::map<base::OrderId, orders::Transition> waiting_;
   Counters counters_;
   uint32_t failures_in_a_row_ = 0;
-  size_t last_batch_ = 0;  // its transitions
+  size_t last_batch_ = 0;  // number of transitions in the last batch
   bool stopping_ = false;
 };
 

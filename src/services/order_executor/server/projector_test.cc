@@ -8,7 +8,7 @@
 namespace bookstore::order_executor {
 namespace {
 
-// A table that may be away, and who hears what is durable.
+// A fake orders table that can fail writes and records the on_durable callbacks.
 class Rows {
  public:
   Projector::Write write() {
@@ -19,7 +19,7 @@ class Rows {
       ++writes_;
       if (failures_left_ > 0) {
         --failures_left_;
-        return absl::UnavailableError("the database is away");
+        return absl::UnavailableError("the database is unavailable");
       }
       largest_ = std::max(largest_, batch.size());
       for (const auto& transition : batch) rows_[transition.order_id.value] = transition;
@@ -27,7 +27,7 @@ class Rows {
       report.applied = batch.size();
       for (const auto& transition : batch) {
         if (!orders::terminal(transition.state)) continue;
-        if (transition.order_id.value == "refused") continue;
+        if (transition.order_id.value == "rejected") continue;
         report.settled.push_back(
             {transition.order_id, static_cast<base::WallMs>(transition.index)});
       }
@@ -75,7 +75,7 @@ class Rows {
   }
 
  private:
-  std::mutex mutex_;  // guards what follows
+  std::mutex mutex_;  // guards the fields below
   std::condition_variable changed_;
   std::map<std::string, orders::Transition> rows_;
   std::vector<std::string> durable_;
@@ -93,25 +93,26 @@ std::vector<Transition> moved(const std::string& id, State to, uint64_t index) {
   return {transition};
 }
 
-TEST(Projector, OnlyTerminalStatesMayBeRetired) {
+TEST(Projector, ReportsOnlyTerminalStatesAsDurable) {
   Rows rows;
   base::SystemClock clock;
   Projector projector({.linger_ms = 1}, rows.write(), clock);
   projector.start(rows.on_durable());
-  projector.add(moved("parked", State::kNeedsAttention, 1));
+  projector.add(moved("attention", State::kNeedsAttention, 1));
   projector.add(moved("done", State::kCompleted, 2));
-  projector.add(moved("gone", State::kCanceled, 3));
+  projector.add(moved("canceled", State::kCanceled, 3));
   ASSERT_TRUE(rows.wait_durable(2));
   projector.stop();
-  EXPECT_EQ(rows.durable(), (std::vector<std::string>{"done", "gone"}));
+  EXPECT_EQ(rows.durable(), (std::vector<std::string>{"done", "canceled"}));
 }
 
-TEST(Projector, AnOrderIsRetiredOnlyWithWhatItsRowSays) {
+TEST(Projector, ReportsOnlyOrdersConfirmedByDatabase) {
   Rows rows;
   base::SystemClock clock;
   Projector projector({.linger_ms = 1}, rows.write(), clock);
   projector.start(rows.on_durable());
-  projector.add(moved("refused", State::kCompleted, 1));  // its row says something else
+  // the fake table does not confirm this row
+  projector.add(moved("rejected", State::kCompleted, 1));
   projector.add(moved("done", State::kCompleted, 77));
   ASSERT_TRUE(rows.wait_durable(1));
   projector.stop();
@@ -119,7 +120,7 @@ TEST(Projector, AnOrderIsRetiredOnlyWithWhatItsRowSays) {
   EXPECT_EQ(rows.accept_before("done"), 77);
 }
 
-TEST(Projector, TheNewestOfAnOrderCountsAlsoWhenTheDatabaseComesBackLate) {
+TEST(Projector, NewestTransitionWinsAfterDatabaseOutage) {
   Rows rows;
   rows.fail(2);
   base::SystemClock clock;
@@ -134,7 +135,7 @@ TEST(Projector, TheNewestOfAnOrderCountsAlsoWhenTheDatabaseComesBackLate) {
   EXPECT_EQ(projector.counters().waiting, 0u);
 }
 
-TEST(Projector, ManyTransitionsGoInBoundedBatches) {
+TEST(Projector, BatchSizeIsBounded) {
   Rows rows;
   base::SystemClock clock;
   Projector projector({}, rows.write(), clock);
@@ -147,7 +148,7 @@ TEST(Projector, ManyTransitionsGoInBoundedBatches) {
   EXPECT_LE(projector.counters().batches, 8u);
 }
 
-TEST(Projector, StopsWhileTheDatabaseIsAway) {
+TEST(Projector, StopsDuringDatabaseOutage) {
   Rows rows;
   rows.fail(1'000'000);
   base::SystemClock clock;

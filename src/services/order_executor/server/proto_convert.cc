@@ -21,7 +21,7 @@ wire::OrderState wire_state(State state) {
     case State::kCanceled:
       return wire::ORDER_STATE_CANCELED;
     default:
-      BOOKSTORE_CHECK(false, "not a state of the log");
+      BOOKSTORE_CHECK(false, "the order state does not occur in the executor's log");
   }
 }
 

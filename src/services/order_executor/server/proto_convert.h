@@ -5,7 +5,7 @@
 
 namespace bookstore::order_executor {
 
-// What the machine says, as the contract has it.
+// Conversions from state machine types to their protobuf equivalents, used by the gRPC handlers.
 contracts::executor::OrderState wire_state(State state);
 contracts::common::ShippingClass wire_class(ShippingClass shipping_class);
 contracts::executor::GetOrderReply wire_order(const Known& known);

@@ -31,7 +31,7 @@ wire::SubmitOutcome wire_outcome(Node::Outcome outcome) {
     case Node::Outcome::kDiskFull:
       return wire::SUBMIT_OUTCOME_DISK_FULL;
   }
-  BOOKSTORE_CHECK(false, "no such outcome");
+  BOOKSTORE_CHECK(false, "invalid submit outcome");
 }
 
 std::optional<ShippingClass> read_class(contracts::common::ShippingClass shipping_class) {
@@ -53,11 +53,11 @@ absl::Status wrong(std::string_view what) {
 
 absl::StatusOr<std::vector<Line>> read_lines(const wire::SubmitRequest& request) {
   if (request.lines_size() < 1 || request.lines_size() > kLinesMax) {
-    return wrong("an order has 1 to 100 lines");
+    return wrong("an order must have 1 to 100 lines");
   }
   std::vector<Line> lines;
   for (const auto& line : request.lines()) {
-    if (!base::valid_book_id(line.book_id())) return wrong("a book id is not well formed");
+    if (!base::valid_book_id(line.book_id())) return wrong("a book id is malformed");
     if (line.quantity() < 1 || line.quantity() > kQuantityMax) {
       return wrong("a quantity is not between 1 and 99");
     }
@@ -187,23 +187,23 @@ absl::StatusOr<Submit> read_submit(const wire::SubmitRequest& request,
                                    const causality::VectorClock& carried) {
   Submit submit;
   const auto id = base::parse_order_id(request.order_id());
-  if (!id) return wrong("the order id is not well formed");
+  if (!id) return wrong("the order id is malformed");
   submit.id = *id;
   BOOKSTORE_ASSIGN_OR_RETURN(submit.lines, read_lines(request));
   submit.amount = {request.amount().currency(), request.amount().minor()};
   if (submit.amount.currency.size() != 3 || submit.amount.minor <= 0) {
-    return wrong("the amount is not well formed");
+    return wrong("the amount is malformed");
   }
   submit.card_token = request.card_token();
   if (submit.card_token.empty() || submit.card_token.size() > kTokenLengthMax) {
-    return wrong("the card token is not well formed");
+    return wrong("the card token is malformed");
   }
   const auto shipping_class = read_class(request.shipping_class());
   if (!shipping_class) return wrong("the shipping class is unknown");
   submit.shipping_class = *shipping_class;
   auto clock = request.clock().empty() ? causality::VectorClock()
                                        : causality::VectorClock::decode(request.clock());
-  if (!clock || !clock->merge(carried)) return wrong("the clock is not readable");
+  if (!clock || !clock->merge(carried)) return wrong("the vector clock is malformed");
   submit.clock = clock->encode();
   submit.accept_before_ms = request.accept_before_ms();
   return submit;

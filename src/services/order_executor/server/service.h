@@ -9,18 +9,18 @@
 
 namespace bookstore::order_executor {
 
-// The gRPC face of the node: bookstore.order_executor.v1.OrderExecutor. `node` and
-// `participants`, whose breakers operators see, outlive the server's last call. Before
-// server.start().
+// Registers the handlers of bookstore.order_executor.v1.OrderExecutor. Call before server.start().
+// `node` and `participants`, whose breakers Status reports, must outlive the server's last call.
 void add_service(rpc::Server& server, Node& node, const RpcParticipants& participants);
 
-// Its part for operators; add_service() adds it.
+// Registers RetryOrder, AbortOrder, CancelOrder and DescribeOrder. Called by add_service().
 void add_admin(rpc::Server& server, Node& node);
-// Who belongs to the group, and the queue's settings; add_service() adds it.
+// Registers ChangeCluster and Configure. Called by add_service().
 void add_group(rpc::Server& server, Node& node);
 
-// A request as an entry; InvalidArgument for one that no order can have (never names a value).
-// `carried` is the clock of the call, with the caller's send event.
+// Validates a request and converts it to a Submit command. Returns InvalidArgument, without quoting
+// any value, if it is malformed. `carried` is the call's vector clock, including the caller's send
+// event.
 absl::StatusOr<Submit> read_submit(const contracts::executor::SubmitRequest& request,
                                    const causality::VectorClock& carried);
 

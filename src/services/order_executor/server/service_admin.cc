@@ -1,4 +1,4 @@
-// The operators' part of the service.
+// The gRPC handlers that retry, abort, cancel and describe orders.
 #include "base/check.h"
 #include "order_executor/server/proto_convert.h"
 #include "order_executor/server/service.h"
@@ -14,13 +14,13 @@ wire::AdminOutcome wire_outcome(Outcome outcome) {
     case Outcome::kDone:
       return wire::ADMIN_OUTCOME_DONE;
     case Outcome::kRefused:
-      return wire::ADMIN_OUTCOME_REFUSED;
+      return wire::ADMIN_OUTCOME_REJECTED;
     case Outcome::kUnknownOrder:
       return wire::ADMIN_OUTCOME_UNKNOWN_ORDER;
     case Outcome::kNotLeader:
       return wire::ADMIN_OUTCOME_NOT_LEADER;
   }
-  BOOKSTORE_CHECK(false, "no such outcome");
+  BOOKSTORE_CHECK(false, "invalid admin outcome");
 }
 
 wire::OrderDecision wire_decision(Decision decision) {
@@ -35,10 +35,10 @@ wire::OrderDecision wire_decision(Decision decision) {
   return wire::ORDER_DECISION_ABORT;
 }
 
-wire::OrderPark wire_park(const std::optional<ParkKind>& parked) {
-  if (!parked) return wire::ORDER_PARK_NONE;
-  return *parked == ParkKind::kCaptureRefused ? wire::ORDER_PARK_CAPTURE_REFUSED
-                                              : wire::ORDER_PARK_CONTRADICTION;
+wire::AttentionReason wire_park(const std::optional<ParkKind>& parked) {
+  if (!parked) return wire::ATTENTION_REASON_NONE;
+  return *parked == ParkKind::kCaptureRefused ? wire::ATTENTION_REASON_CAPTURE_DECLINED
+                                              : wire::ATTENTION_REASON_PROTOCOL_VIOLATION;
 }
 
 wire::AdminReply write(const Node::AdminAnswer& answer) {

@@ -1,4 +1,4 @@
-// The group's part of the service: its members, its leader, its settings.
+// The gRPC handlers for membership changes, leader transfer and queue settings.
 #include "order_executor/server/service.h"
 
 namespace bookstore::order_executor {
@@ -6,27 +6,27 @@ namespace {
 
 namespace wire = contracts::executor;
 
-wire::ChangeGroupReply write_change(const Node& node, const Node::AdminAnswer& answer) {
+wire::ChangeClusterReply write_change(const Node& node, const Node::AdminAnswer& answer) {
   using Answer = Node::AdminAnswer::Outcome;
-  wire::ChangeGroupReply reply;
+  wire::ChangeClusterReply reply;
   const auto group = node.status().group;
   if (group != nullptr) reply.set_leader_hint(group->leader_address);
   reply.set_refusal_code(answer.refusal.code);
   reply.set_refusal(answer.refusal.sentence);
   reply.set_outcome(answer.outcome == Answer::kDone      ? wire::ADMIN_OUTCOME_DONE
-                    : answer.outcome == Answer::kRefused ? wire::ADMIN_OUTCOME_REFUSED
+                    : answer.outcome == Answer::kRefused ? wire::ADMIN_OUTCOME_REJECTED
                                                          : wire::ADMIN_OUTCOME_NOT_LEADER);
   return reply;
 }
 
-std::optional<GroupChange> read_change(wire::GroupChange change) {
+std::optional<ClusterChange> read_change(wire::ClusterChange change) {
   switch (change) {
-    case wire::GROUP_CHANGE_ADD:
-      return GroupChange::kAdd;
-    case wire::GROUP_CHANGE_REMOVE:
-      return GroupChange::kRemove;
-    case wire::GROUP_CHANGE_LEAD:
-      return GroupChange::kLead;
+    case wire::CLUSTER_CHANGE_ADD:
+      return ClusterChange::kAdd;
+    case wire::CLUSTER_CHANGE_REMOVE:
+      return ClusterChange::kRemove;
+    case wire::CLUSTER_CHANGE_TRANSFER_LEADERSHIP:
+      return ClusterChange::kLead;
     default:
       return std::nullopt;
   }
@@ -36,14 +36,14 @@ std::optional<GroupChange> read_change(wire::GroupChange change) {
 
 void add_group(rpc::Server& server, Node& node) {
   server.handle_async(
-      wire::kChangeGroup,
-      [&node](const std::shared_ptr<rpc::ServerCall>&, wire::ChangeGroupRequest request,
-              const std::function<void(absl::StatusOr<wire::ChangeGroupReply>)>& respond) {
+      wire::kChangeCluster,
+      [&node](const std::shared_ptr<rpc::ServerCall>&, wire::ChangeClusterRequest request,
+              const std::function<void(absl::StatusOr<wire::ChangeClusterReply>)>& respond) {
         const auto change = read_change(request.change());
-        const bool needs_address = change == GroupChange::kAdd;
+        const bool needs_address = change == ClusterChange::kAdd;
         if (!change || (needs_address && request.address().find(':') == std::string::npos)) {
           return respond(absl::InvalidArgumentError(
-              "a change adds a member with its HOST:PORT, removes one, or hands over to one"));
+              "the change must add a member (with HOST:PORT), remove one, or transfer leadership"));
         }
         node.change_group(*change, request.id(), request.address(),
                           [&node, respond](absl::StatusOr<Node::AdminAnswer> answer) {
@@ -66,7 +66,7 @@ void add_group(rpc::Server& server, Node& node) {
         if (wanted.queue_capacity < 1 || wanted.queue_capacity > 1'000'000 ||
             wanted.executing_capacity < 1 || wanted.executing_capacity > 1'024) {
           return respond(absl::InvalidArgumentError(
-              "the queue holds 1 to 1,000,000 orders, of which 1 to 1,024 are executed at once"));
+              "the queue capacity must be 1 to 1,000,000 and the executing capacity 1 to 1,024"));
         }
         node.configure(edit, [&node, respond](absl::StatusOr<std::optional<Configure>> now) {
           if (!now.ok()) return respond(now.status());

@@ -1,4 +1,4 @@
-// The executor over a real socket: what a client is told, and when.
+// Tests the executor's gRPC service over a real socket.
 #include "order_executor/server/service.h"
 
 #include <gtest/gtest.h>
@@ -15,7 +15,7 @@ namespace {
 
 namespace wire = contracts::executor;
 
-// Never answers: accepted orders stay where they are.
+// Never responds, so accepted orders make no progress.
 class SilentParticipants final : public Participants {
  public:
   void call(const OutgoingCall&, Done) override {}
@@ -71,7 +71,7 @@ class ServiceTest : public testing::Test {
   std::unique_ptr<rpc::Client> client_;
 };
 
-TEST_F(ServiceTest, ASubmittedOrderIsAcceptedKnownAndFound) {
+TEST_F(ServiceTest, SubmitIsIdempotentAndOrderIsReadable) {
   const auto submit = request();
   const auto first = client_->call_and_wait(wire::kSubmit, submit, within(10'000));
   ASSERT_TRUE(first.ok()) << first.status();
@@ -90,7 +90,7 @@ TEST_F(ServiceTest, ASubmittedOrderIsAcceptedKnownAndFound) {
   EXPECT_EQ(unknown->state(), wire::ORDER_STATE_UNSPECIFIED);
 }
 
-TEST_F(ServiceTest, TheCallersClockIsPartOfTheOrdersHistory) {
+TEST_F(ServiceTest, SubmitMergesCallersVectorClock) {
   const auto recorder = std::make_shared<causality::Recorder>("orchestrator-1");
   const auto submit = request();
   auto options = within(10'000);
@@ -101,17 +101,17 @@ TEST_F(ServiceTest, TheCallersClockIsPartOfTheOrdersHistory) {
   ASSERT_TRUE(clock.has_value());
   EXPECT_EQ(clock->at("orchestrator-1"), 1u);  // send Submit
   EXPECT_EQ(clock->at("executor-1.1"), 3u);
-  EXPECT_TRUE(clock->covered_by(recorder->clock())) << "the reply's clock came back";
+  EXPECT_TRUE(clock->covered_by(recorder->clock())) << "the caller must merge the reply's clock";
 }
 
-TEST_F(ServiceTest, TooLateIsExpired) {
+TEST_F(ServiceTest, LateSubmitIsExpired) {
   auto late = request();
   late.set_accept_before_ms(clock_.wall_ms() - 1'000);
   const auto reply = client_->call_and_wait(wire::kSubmit, late, within(10'000));
   EXPECT_EQ(reply->outcome(), wire::SUBMIT_OUTCOME_EXPIRED);
 }
 
-TEST_F(ServiceTest, WhatNoOrderCanBeIsRefusedBeforeTheLog) {
+TEST_F(ServiceTest, InvalidSubmitIsRejectedBeforeLogAppend) {
   const uint64_t before = node_.status().last_index;
   std::vector<wire::SubmitRequest> wrong(9, request());
   wrong[0].set_order_id("1");
@@ -132,7 +132,7 @@ TEST_F(ServiceTest, WhatNoOrderCanBeIsRefusedBeforeTheLog) {
   EXPECT_EQ(status->last_index(), before);
 }
 
-TEST_F(ServiceTest, AnOperatorSeesAnOrderAndAbortsItOnce) {
+TEST_F(ServiceTest, OperatorDescribesAndAbortsOrderOnce) {
   const auto submit = request();
   ASSERT_TRUE(client_->call_and_wait(wire::kSubmit, submit, within(10'000)).ok());
   wire::GetOrderRequest get;
@@ -147,25 +147,25 @@ TEST_F(ServiceTest, AnOperatorSeesAnOrderAndAbortsItOnce) {
   wire::AdminRequest admin;
   admin.set_order_id(submit.order_id());
   const auto retried = client_->call_and_wait(wire::kRetryOrder, admin, within(10'000));
-  EXPECT_EQ(retried->outcome(), wire::ADMIN_OUTCOME_REFUSED);
+  EXPECT_EQ(retried->outcome(), wire::ADMIN_OUTCOME_REJECTED);
   EXPECT_EQ(retried->refusal_code(), "not_parked");
   const auto aborted = client_->call_and_wait(wire::kAbortOrder, admin, within(10'000));
   EXPECT_EQ(aborted->outcome(), wire::ADMIN_OUTCOME_DONE);
   const auto again = client_->call_and_wait(wire::kAbortOrder, admin, within(10'000));
-  EXPECT_EQ(again->outcome(), wire::ADMIN_OUTCOME_REFUSED);
+  EXPECT_EQ(again->outcome(), wire::ADMIN_OUTCOME_REJECTED);
   admin.set_order_id("nobody");
   const auto unknown = client_->call_and_wait(wire::kAbortOrder, admin, within(10'000));
   EXPECT_EQ(unknown->outcome(), wire::ADMIN_OUTCOME_UNKNOWN_ORDER);
 }
 
-TEST_F(ServiceTest, ACustomerCancelsAWaitingOrder) {
+TEST_F(ServiceTest, CustomerCancelsWaitingOrder) {
   const auto submit = request();
   ASSERT_TRUE(client_->call_and_wait(wire::kSubmit, submit, within(10'000)).ok());
   wire::AdminRequest cancel;
   cancel.set_order_id(submit.order_id());
   const auto reply = client_->call_and_wait(wire::kCancelOrder, cancel, within(10'000));
   ASSERT_TRUE(reply.ok()) << reply.status();
-  // The order may have begun before the call came.
+  // The order may have started executing before the call arrived.
   if (reply->outcome() == wire::ADMIN_OUTCOME_DONE) {
     EXPECT_EQ(reply->state(), wire::ORDER_STATE_CANCELED);
     EXPECT_EQ(reply->reason(), "canceled_by_customer");
@@ -174,7 +174,7 @@ TEST_F(ServiceTest, ACustomerCancelsAWaitingOrder) {
   }
 }
 
-TEST_F(ServiceTest, StatusSaysWhetherASubmitWouldBeAccepted) {
+TEST_F(ServiceTest, StatusReportsReadyLeader) {
   auto status = client_->call_and_wait(wire::kStatus, {}, within(10'000));
   ASSERT_TRUE(status.ok());
   EXPECT_TRUE(status->leader());
@@ -183,8 +183,8 @@ TEST_F(ServiceTest, StatusSaysWhetherASubmitWouldBeAccepted) {
   EXPECT_FALSE(status->disk_full());
 }
 
-TEST_F(ServiceTest, EveryReplyTellsTheTimeThatAnAcceptBeforeIsReckonedFrom) {
-  // A new leader tells none until its first entry has said when it is.
+TEST_F(ServiceTest, RepliesCarryReplicatedTime) {
+  // A new leader reports no time until its clock is synchronised.
   const auto soon = within(10'000);
   absl::StatusOr<wire::StatusReply> known;
   do {
@@ -202,7 +202,7 @@ TEST_F(ServiceTest, EveryReplyTellsTheTimeThatAnAcceptBeforeIsReckonedFrom) {
   EXPECT_GE(status->time_ms(), got->time_ms());
 }
 
-TEST_F(ServiceTest, ItsBreakersComeWithItsStatus) {
+TEST_F(ServiceTest, StatusIncludesBreakersOnRequest) {
   using State = resilience::CircuitBreaker::State;
   const auto states = [&] {
     wire::StatusRequest asked;
@@ -213,14 +213,14 @@ TEST_F(ServiceTest, ItsBreakersComeWithItsStatus) {
       by_target[breaker.target()] = rpc::read_breaker(breaker).value().now.state;
     return by_target;
   };
-  EXPECT_EQ(states().size(), 2u) << "before any order, too";
+  EXPECT_EQ(states().size(), 2u) << "breakers must be listed before the first order";
   policies_.force({"payment", resilience::Work::kExecution},
                   resilience::CircuitBreaker::Mode::kForcedOpen);
   EXPECT_EQ(states().at("payment"), State::kForcedOpen);
   EXPECT_EQ(states().at("inventory"), State::kClosed);
 }
 
-TEST_F(ServiceTest, NobodyIsAskedBeforeItIsKnownWhatOperatorsHaveSwitchedOff) {
+TEST_F(ServiceTest, ParticipantsAreNotCalledUntilOverridesAreLoaded) {
   RpcParticipants ignorant(
       {.inventory = {"127.0.0.1:1"}, .payment = {"127.0.0.1:1"}, .may_ask = [] { return false; }},
       clock_, random_);

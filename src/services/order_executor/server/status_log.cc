@@ -38,15 +38,15 @@ void StatusLog::look(const Node::Status& now) {
                    {{"term", to_string(now.term)}, {"reason", now.not_ready_reason}});
   }
   if (const News full = follow(disk_full_, now.disk_full, now_ms); full.began) {
-    telemetry::log(Level::kError, "disk_on_reserve", {{"reason", now.not_ready_reason}});
+    telemetry::log(Level::kError, "disk_space_low", {{"reason", now.not_ready_reason}});
   } else if (full.ended) {
-    telemetry::log(Level::kInfo, "disk_has_room", {{"full_ms", to_string(full.lasted_ms)}});
+    telemetry::log(Level::kInfo, "disk_space_recovered", {{"full_ms", to_string(full.lasted_ms)}});
   }
   if (const News skewed = follow(skewed_, now.clock_skewed, now_ms); skewed.began) {
     telemetry::log(Level::kError, "clock_skew",
                    {{"offset_ms", to_string(now.database_offset_ms)}, {"reason", now.warning}});
   } else if (skewed.ended) {
-    telemetry::log(Level::kInfo, "clock_agrees",
+    telemetry::log(Level::kInfo, "clock_skew_cleared",
                    {{"offset_ms", to_string(now.database_offset_ms)},
                     {"skewed_ms", to_string(skewed.lasted_ms)}});
   }
@@ -60,7 +60,7 @@ void StatusLog::look(const Node::Status& now) {
 void StatusLog::look_at_leader(const Node::Status& now, base::SteadyMs now_ms) {
   const std::string term = to_string(now.term);
   if (const News led = follow(leading_, now.leader, now_ms); led.began) {
-    telemetry::log(Level::kInfo, "leading",
+    telemetry::log(Level::kInfo, "leadership_acquired",
                    {{"term", term},
                     {"entries", to_string(now.applied_index)},
                     {"unretired", to_string(now.unretired)}});
@@ -68,20 +68,20 @@ void StatusLog::look_at_leader(const Node::Status& now, base::SteadyMs now_ms) {
     telemetry::log(Level::kInfo, "leadership_ended",
                    {{"term", term}, {"led_ms", to_string(led.lasted_ms)}});
   }
-  // An election takes less; nobody needs to hear of it.
-  const News vacant = follow(leaderless_, now.vacant_ms >= kVacantMs, now_ms);
+  // A normal election takes less than the threshold and is not logged.
+  const News vacant = follow(leaderless_, now.leaderless_ms >= kVacantMs, now_ms);
   if (vacant.began) {
     telemetry::log(Level::kWarning, "leader_missing",
-                   {{"term", term}, {"vacant_ms", to_string(now.vacant_ms)}});
+                   {{"term", term}, {"leaderless_ms", to_string(now.leaderless_ms)}});
   } else if (vacant.ended) {
-    telemetry::log(Level::kInfo, "leader_back",
-                   {{"term", term}, {"vacant_ms", to_string(vacant.lasted_ms + kVacantMs)}});
+    telemetry::log(Level::kInfo, "leader_restored",
+                   {{"term", term}, {"leaderless_ms", to_string(vacant.lasted_ms + kVacantMs)}});
   }
   if (now.group == nullptr || now.group->leader_id == raft::kNobody) return;
   const raft::NodeId before = std::exchange(followed_, now.group->leader_id);
   if (before == followed_ || followed_ == now.member) return;
   telemetry::log(
-      Level::kInfo, "following",
+      Level::kInfo, "leader_changed",
       {{"leader", to_string(followed_)}, {"peer", now.group->leader_address}, {"term", term}});
 }
 
@@ -90,24 +90,24 @@ void StatusLog::look_at_members(const Node::GroupView& group) {
   for (const Node::GroupView::One& one : group.members) {
     if (!members.empty()) members += ' ';
     members += to_string(one.id);
-    if (one.learner) members += " (learns)";
+    if (one.learner) members += " (learner)";
   }
   if (members == members_) return;
   members_ = members;
-  telemetry::log(Level::kInfo, "members", {{"now", std::move(members)}});
+  telemetry::log(Level::kInfo, "membership_changed", {{"members", std::move(members)}});
 }
 
 void StatusLog::look_at_agreement(const Node::Status& now) {
   if (std::exchange(format_, now.format) != now.format) {
-    telemetry::log(Level::kInfo, "format",
-                   {{"now", to_string(now.format)}, {"reads", to_string(kFormat)}});
+    telemetry::log(Level::kInfo, "format_changed",
+                   {{"format", to_string(now.format)}, {"max_readable_format", to_string(kFormat)}});
   }
   if (!std::exchange(outdated_, !now.outdated.empty()) && outdated_) {
-    telemetry::log(Level::kError, "outdated", {{"reason", now.outdated}});
+    telemetry::log(Level::kError, "version_outdated", {{"reason", now.outdated}});
   }
   if (std::exchange(differences_, now.differences_found) == now.differences_found) return;
   for (const StateCheck::Difference& difference : now.differences) {
-    telemetry::log(Level::kError, "state_differs",
+    telemetry::log(Level::kError, "state_hash_mismatch",
                    {{"member", to_string(difference.member)},
                     {"entry", to_string(difference.index)},
                     {"hash", absl::StrCat(absl::Hex(difference.hash, absl::kZeroPad16))},
@@ -122,7 +122,7 @@ void StatusLog::look_at_participant(Episode& episode, std::string_view name, boo
   if (news.began) {
     telemetry::log(Level::kWarning, "participant_paused", {{"participant", std::string(name)}});
   } else if (news.ended) {
-    telemetry::log(Level::kInfo, "participant_back",
+    telemetry::log(Level::kInfo, "participant_resumed",
                    {{"participant", std::string(name)}, {"paused_ms", to_string(news.lasted_ms)}});
   }
 }
@@ -136,10 +136,10 @@ void StatusLog::look_at_queue(const Node::Status& now, base::SteadyMs now_ms) {
   std::string waits_for = "executing orders";
   if (now.payment_paused) waits_for = "payment";
   if (now.inventory_paused) waits_for = "inventory";
-  telemetry::log(Level::kWarning, "queue_stands",
+  telemetry::log(Level::kWarning, "queue_stalled",
                  {{"waiting", to_string(now.waiting)},
                   {"executing", to_string(now.executing)},
-                  {"standing_ms", to_string(now_ms - *standing_)},
+                  {"stalled_ms", to_string(now_ms - *standing_)},
                   {"waits_for", waits_for}});
 }
 

@@ -8,15 +8,17 @@
 
 namespace bookstore::order_executor {
 
-// What begins and ends at a node, as lines in the process's log: one when it begins, one when it
-// ends, with how long it took. Made of one status after the other; the node's thread.
+// Turns successive Node::Status values into log events: one when a condition (such as leadership or
+// a full disk) begins, and one with its duration when it ends. Not thread-safe; called on the
+// node's thread.
 class StatusLog {
  public:
   explicit StatusLog(const base::Clock& clock) : clock_(clock) {}
+  // Logs the changes since the previous call.
   void look(const Node::Status& now);
 
  private:
-  // Since when it is so; empty: it is not.
+  // The start time of a condition, or empty while it does not hold.
   using Episode = std::optional<base::SteadyMs>;
   struct News {
     bool began = false, ended = false;
@@ -38,11 +40,11 @@ class StatusLog {
   uint32_t format_ = 0;
   uint64_t differences_ = 0;
   bool outdated_ = false;
-  std::string members_;  // as it was last said
-  Episode standing_;     // orders wait and none is begun
+  std::string members_;  // as last logged
+  Episode standing_;  // orders are waiting and none is dispatched
   uint64_t dispatched_ = 0;
   base::SteadyMs queue_said_ms_ = 0, slow_said_ms_ = 0;
-  base::DurationMs slowest_ms_ = 0;  // write since the last line about one
+  base::DurationMs slowest_ms_ = 0;  // slowest write since the last slow_sync event
   uint64_t slow_writes_ = 0;
 };
 

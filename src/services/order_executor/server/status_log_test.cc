@@ -1,4 +1,4 @@
-// What a person finds in the log: each state once when it begins and once when it ends.
+// Tests that each condition is logged once when it begins and once when it ends.
 #include "order_executor/server/status_log.h"
 
 #include <gmock/gmock.h>
@@ -21,7 +21,7 @@ class StatusLogTest : public testing::Test {
   }
   ~StatusLogTest() override { telemetry::set_log_sink(nullptr); }
 
-  // The lines of a look at the status, some time later.
+  // Advances the clock, updates the log with `status_` and returns the new lines.
   std::vector<std::string> after(base::DurationMs passed_ms) {
     clock_.advance(passed_ms);
     lines_.clear();
@@ -35,17 +35,17 @@ class StatusLogTest : public testing::Test {
   std::vector<std::string> lines_;
 };
 
-TEST_F(StatusLogTest, AParticipantThatIsAwayAndBack) {
+TEST_F(StatusLogTest, LogsParticipantPauseAndResume) {
   EXPECT_THAT(after(10), IsEmpty());
   status_.payment_paused = true;
   EXPECT_THAT(after(10), ElementsAre(HasSubstr("event=participant_paused participant=payment")));
   EXPECT_THAT(after(5'000), IsEmpty());
   status_.payment_paused = false;
-  EXPECT_THAT(after(10), ElementsAre(HasSubstr("participant_back participant=payment "
+  EXPECT_THAT(after(10), ElementsAre(HasSubstr("participant_resumed participant=payment "
                                                "paused_ms=5010")));
 }
 
-TEST_F(StatusLogTest, LeadersComeAndGo) {
+TEST_F(StatusLogTest, LogsLeaderChanges) {
   const auto group = [](raft::NodeId leader) {
     Node::GroupView view;
     view.members = {{.id = 1}, {.id = 2}, {.id = 3, .learner = true}};
@@ -57,48 +57,48 @@ TEST_F(StatusLogTest, LeadersComeAndGo) {
   status_.leader = true;
   status_.term = 4;
   status_.group = group(1);
-  EXPECT_THAT(after(10), ElementsAre(HasSubstr("event=leading term=4"),
-                                     HasSubstr("event=members now=\"1 2 3 (learns)\"")));
+  EXPECT_THAT(after(10), ElementsAre(HasSubstr("event=leadership_acquired term=4"),
+                                     HasSubstr("event=membership_changed members=\"1 2 3 (learner)\"")));
   status_.leader = false;
   status_.group = group(raft::kNobody);
-  status_.vacant_ms = 300;
+  status_.leaderless_ms = 300;
   EXPECT_THAT(after(700), ElementsAre(HasSubstr("event=leadership_ended term=4 led_ms=700")));
-  status_.vacant_ms = 1'000;
+  status_.leaderless_ms = 1'000;
   EXPECT_THAT(after(700), ElementsAre(HasSubstr("level=warning")));
-  EXPECT_THAT(lines_[0], HasSubstr("event=leader_missing term=4 vacant_ms=1000"));
-  status_.vacant_ms = 0;
+  EXPECT_THAT(lines_[0], HasSubstr("event=leader_missing term=4 leaderless_ms=1000"));
+  status_.leaderless_ms = 0;
   status_.group = group(2);
   status_.term = 5;
-  EXPECT_THAT(after(500), ElementsAre(HasSubstr("event=leader_back term=5 vacant_ms=1500"),
-                                      HasSubstr("event=following leader=2 peer=there:1 term=5")));
+  EXPECT_THAT(after(500), ElementsAre(HasSubstr("event=leader_restored term=5 leaderless_ms=1500"),
+                                      HasSubstr("event=leader_changed leader=2 peer=there:1 term=5")));
   EXPECT_THAT(after(500), IsEmpty());
 }
 
-TEST_F(StatusLogTest, ADiskThatFillsUpAndAClockThatIsOff) {
+TEST_F(StatusLogTest, LogsFullDiskAndClockSkew) {
   status_.disk_full = true;
   status_.not_ready_reason = "disk_full: 5 MiB left";
   status_.clock_skewed = true;
   EXPECT_THAT(after(0), ElementsAre(HasSubstr("level=error"), HasSubstr("event=clock_skew")));
   status_.disk_full = status_.clock_skewed = false;
-  EXPECT_THAT(after(70), ElementsAre(HasSubstr("event=disk_has_room full_ms=70"),
-                                     HasSubstr("event=clock_agrees")));
+  EXPECT_THAT(after(70), ElementsAre(HasSubstr("event=disk_space_recovered full_ms=70"),
+                                     HasSubstr("event=clock_skew_cleared")));
 }
 
-TEST_F(StatusLogTest, AQueueThatStandsIsSaidEveryHalfMinute) {
+TEST_F(StatusLogTest, LogsStalledQueueEveryThirtySeconds) {
   status_.waiting = 3;
   status_.dispatched = 7;
   status_.inventory_paused = true;
   after(0);
   EXPECT_THAT(after(29'999), IsEmpty());
-  EXPECT_THAT(after(1), ElementsAre(HasSubstr("event=queue_stands waiting=3")));
+  EXPECT_THAT(after(1), ElementsAre(HasSubstr("event=queue_stalled waiting=3")));
   EXPECT_THAT(lines_[0], HasSubstr("waits_for=inventory"));
   EXPECT_THAT(after(29'999), IsEmpty());
   status_.dispatched = 8;
-  EXPECT_THAT(after(1), IsEmpty()) << "one was begun";
-  EXPECT_THAT(after(30'000), ElementsAre(HasSubstr("queue_stands")));
+  EXPECT_THAT(after(1), IsEmpty()) << "an order was dispatched";
+  EXPECT_THAT(after(30'000), ElementsAre(HasSubstr("queue_stalled")));
 }
 
-TEST_F(StatusLogTest, SlowWritesAreCountedAndNotFlooded) {
+TEST_F(StatusLogTest, SlowWritesAreCountedAndRateLimited) {
   status_.log_write_ms = 101;
   EXPECT_THAT(after(0), ElementsAre(HasSubstr("event=slow_sync ms=101 writes=1")));
   status_.log_write_ms = 700;
@@ -109,10 +109,10 @@ TEST_F(StatusLogTest, SlowWritesAreCountedAndNotFlooded) {
   EXPECT_THAT(after(60'000), IsEmpty());
 }
 
-TEST_F(StatusLogTest, LeadingAndBeingFencedOff) {
+TEST_F(StatusLogTest, LogsFencingOfLeader) {
   status_.leader = true;
   status_.term = 4;
-  EXPECT_THAT(after(0), ElementsAre(HasSubstr("event=leading term=4")));
+  EXPECT_THAT(after(0), ElementsAre(HasSubstr("event=leadership_acquired term=4")));
   status_.leader = false;
   status_.fenced_off = true;
   EXPECT_THAT(after(1), ElementsAre(HasSubstr("event=leadership_ended"), HasSubstr("level=error")));

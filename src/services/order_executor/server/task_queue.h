@@ -13,27 +13,28 @@
 
 namespace bookstore::order_executor {
 
-// What other threads tell the node's thread. Shared by pointer, so that an answer that arrives
-// after the node is gone is dropped. Any thread posts; one thread takes.
+// The queue through which other threads pass tasks to the node's thread. It is held by shared_ptr,
+// so that a reply that arrives after the node has been destroyed is dropped safely. Thread-safe,
+// with any number of producers and one consumer.
 class Inbox {
  public:
   using Task = std::function<void()>;
 
-  // For what must not be refused: answers of calls that the node itself started, its own timers.
-  // False after close(): the task is dropped.
+  // Queues a task regardless of the queue length; for completions of the node's own calls and
+  // timers. Returns false and drops the task after close().
   bool post(Task task) { return try_post(std::move(task), SIZE_MAX); }
-  // For what comes from outside: false at the capacity too.
+  // Like post(), but also returns false if `capacity` tasks are queued. For external requests.
   bool try_post(Task task, size_t capacity) {
     {
       const std::lock_guard lock(mutex_);
       if (closed_ || tasks_.size() >= capacity) return false;
       tasks_.push_back(std::move(task));
     }
-    // Without the lock, which the woken thread would have to wait for.
+    // Notify after unlocking, so that the woken thread does not block on the mutex.
     changed_.notify_one();
     return true;
   }
-  // Waits until there is something, close() was called, or the time is over.
+  // Returns all queued tasks. Waits up to `wait_ms` for a task or for close().
   std::vector<Task> take(base::DurationMs wait_ms) {
     std::unique_lock lock(mutex_);
     changed_.wait_for(lock, std::chrono::milliseconds(wait_ms),

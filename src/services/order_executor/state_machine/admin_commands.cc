@@ -11,11 +11,11 @@ constexpr char kCanceledByCustomer[] = "canceled_by_customer";
 constexpr char kAbortedByOperator[] = "aborted_by_operator";
 
 Refusal unknown_order() {
-  return {"unknown_order", "the executor does not know this order"};
+  return {"unknown_order", "the executor has no record of this order"};
 }
 
 Refusal finished(const Known& known) {
-  return {"finished", absl::StrCat("the order has ended: it is ",
+  return {"finished", absl::StrCat("the order has already finished: its state is ",
                                    base::absl_view(orders::to_text(known.state)))};
 }
 
@@ -25,14 +25,14 @@ Plan plan_abort_of_parked(const Order& order) {
       return Decide{order.id, Decision::kAbort, AbortScope::kBoth, kAbortedByOperator, ""};
     case Decision::kAbort:
       return Refusal{"decided_abort",
-                     "the order is decided ABORT already and parked on the way: retry it"};
+                     "the order is already being aborted and needs attention; retry it"};
     case Decision::kCommit:
       break;
   }
   if (order.park_kind == ParkKind::kCaptureRefused) return Fail{order.id, kAbortedByOperator};
   return Refusal{"decided_commit",
-                 "the order is decided COMMIT and its capture is not known to be refused: money "
-                 "may have moved; retry it"};
+                 "the order has a COMMIT decision and the payment may have been captured; "
+                 "retry it instead"};
 }
 
 std::string refusal_in(const Plan& plan) {
@@ -47,9 +47,9 @@ Plan plan_retry(const OrderMachine& machine, const base::OrderId& id) {
   if (!known) return unknown_order();
   if (orders::terminal(known->state)) return finished(*known);
   if (known->state == State::kNeedsAttention) return Resume{id};
-  return Refusal{"not_parked", absl::StrCat("the order is not parked: it is ",
+  return Refusal{"not_parked", absl::StrCat("the order does not need attention: it is ",
                                             base::absl_view(orders::to_text(known->state)),
-                                            " and goes on by itself")};
+                                            " and continues automatically")};
 }
 
 Plan plan_abort(const OrderMachine& machine, const base::OrderId& id) {
@@ -63,11 +63,11 @@ Plan plan_abort(const OrderMachine& machine, const base::OrderId& id) {
     case Decision::kNone:
       return Decide{id, Decision::kAbort, AbortScope::kBoth, kAbortedByOperator, ""};
     case Decision::kAbort:
-      return Refusal{"decided_abort", "the order is decided ABORT already and is being undone"};
+      return Refusal{"decided_abort", "the order is already being aborted"};
     case Decision::kCommit:
       break;
   }
-  return Refusal{"decided_commit", "the order is decided COMMIT: it will be completed"};
+  return Refusal{"decided_commit", "the order has a COMMIT decision and will be completed"};
 }
 
 Plan plan_cancel(const OrderMachine& machine, const base::OrderId& id) {
@@ -75,7 +75,7 @@ Plan plan_cancel(const OrderMachine& machine, const base::OrderId& id) {
   if (!known) return unknown_order();
   if (orders::terminal(known->state)) return finished(*known);
   if (known->state == State::kAccepted) return Cancel{id, kCanceledByCustomer};
-  return Refusal{"begun", "the order is being executed already"};
+  return Refusal{"begun", "the order is already being executed"};
 }
 
 std::optional<OrderDetail> describe(const OrderMachine& machine, const TwoPhase& two_phase,

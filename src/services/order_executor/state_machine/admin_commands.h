@@ -7,46 +7,51 @@
 #include "order_executor/coordinator/two_phase_commit.h"
 #include "order_executor/state_machine/order_state_machine.h"
 
-// What an operator may ask for one order (docs/protocol.md E7), judged on applied state. The entry
-// of a plan is judged once more when it is applied: what came before it in the log may have
-// changed the order, and the first Decide wins.
+// Translates operator and customer requests for one order into log commands (docs/protocol.md E7).
+// The functions read applied state and change nothing. The state machine validates the command
+// again when it is applied, because earlier entries may have changed the order; the first Decide
+// wins.
 namespace bookstore::order_executor {
 
-// Why nothing was proposed. `code` is for programs, `sentence` for people.
+// The reason why a request is not allowed: a machine-readable code and a human-readable message.
 struct Refusal {
   std::string code;
   std::string sentence;
 };
 
+// The command to propose, or the reason for not proposing one.
 using Plan = std::variant<Command, Refusal>;
 
-// A parked order goes on from where it stopped.
+// Plans to resume an order that needs attention from the step where it stopped.
 Plan plan_retry(const OrderMachine& machine, const base::OrderId& id);
-// A waiting order is canceled, an undecided one decided ABORT, one whose capture was refused for
-// good failed. Anything else would contradict a decision already sent, and is refused.
+// Plans an operator's abort: Cancel for a waiting order, Decide ABORT for an undecided one, and
+// Fail if the capture was permanently declined. Rejects all other cases, in which participants may
+// already have received a decision.
 Plan plan_abort(const OrderMachine& machine, const base::OrderId& id);
-// What its customer may do: a waiting order is canceled, one that has begun goes on (E5).
+// Plans a customer's cancellation, which is allowed only until the order begins executing (E5).
 Plan plan_cancel(const OrderMachine& machine, const base::OrderId& id);
 
-// An order as `bookstorectl orders show` needs it.
+// The details of one order, shown by `bookstorectl orders show`.
 struct OrderDetail {
   Known known;
-  bool leader = false;   // of the node that describes
-  bool retired = false;  // what follows is empty then
+  bool leader = false;  // Whether the reporting node is the leader.
+  bool retired = false;  // If true, the order's own fields below are unset.
   Decision decision = Decision::kNone;
-  std::optional<ParkKind> parked;         // while parked
-  std::optional<AbortScope> abort_scope;  // once decided ABORT
+  std::optional<ParkKind> parked;  // Set while the order needs attention.
+  std::optional<AbortScope> abort_scope;  // Set once ABORT is decided.
   ShippingClass shipping_class = ShippingClass::kStandard;
   base::Money amount;
-  base::WallMs since_ms = 0;  // replicated time of the entry that made the state
+  base::WallMs since_ms = 0;  // Cluster time of the last state transition.
   base::WallMs accept_before_ms = 0;
-  size_t queue_place = 0;  // 1: next by key; 0: not waiting
+  size_t queue_place = 0;  // 1-based position by key; 0 if the order is not waiting.
   size_t queue_length = 0;
   int64_t queue_key_ms = 0;
-  std::optional<Progress> progress;  // while executing
+  std::optional<Progress> progress;  // Set while the order is executing.
   bool inventory_paused = false, payment_paused = false;
-  std::string retry_refusal, abort_refusal;  // why it would be refused; empty: it would be done
+  // Why a retry or an abort would be rejected; empty if it is allowed.
+  std::string retry_refusal, abort_refusal;
 };
+// Returns the details of order `id`, or nullopt if it is unknown.
 std::optional<OrderDetail> describe(const OrderMachine& machine, const TwoPhase& two_phase,
                                     const base::OrderId& id, base::SteadyMs now_ms);
 

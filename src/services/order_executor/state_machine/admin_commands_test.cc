@@ -1,4 +1,4 @@
-// What an operator may do with an order, in every place an order can be.
+// Tests the retry, abort and cancel plans and describe() in every order state.
 #include "order_executor/state_machine/admin_commands.h"
 
 #include <gtest/gtest.h>
@@ -20,7 +20,7 @@ class AdminTest : public testing::Test {
   void decide(Decision decision) { apply(Decide{id_, decision, AbortScope::kBoth, "no", ""}); }
   void park(ParkKind kind) { apply(Park{id_, kind, "payment: strange", ""}); }
 
-  // The entry that would be proposed, or the code of the refusal.
+  // Returns the name of the planned command, or the rejection code.
   static std::string outcome(const Plan& plan) {
     if (const auto* refusal = std::get_if<Refusal>(&plan)) {
       EXPECT_NE(refusal->sentence, "");
@@ -30,7 +30,6 @@ class AdminTest : public testing::Test {
   }
   std::string retry() { return outcome(plan_retry(machine_, id_)); }
   std::string abort() { return outcome(plan_abort(machine_, id_)); }
-  // Carries the plan out.
   void carry_out(const Plan& plan) { apply(std::get<Command>(plan)); }
   OrderDetail detail() { return *describe(machine_, TwoPhase({}), id_, 0); }
 
@@ -40,13 +39,13 @@ class AdminTest : public testing::Test {
   uint64_t index_ = 0;
 };
 
-TEST_F(AdminTest, AnUnknownOrderIsCalledSo) {
+TEST_F(AdminTest, UnknownOrderIsRejected) {
   EXPECT_EQ(outcome(plan_retry(machine_, {"b"})), "unknown_order");
   EXPECT_EQ(outcome(plan_abort(machine_, {"b"})), "unknown_order");
   EXPECT_FALSE(describe(machine_, TwoPhase({}), {"b"}, 0).has_value());
 }
 
-TEST_F(AdminTest, AWaitingOrderIsCanceled) {
+TEST_F(AdminTest, AbortCancelsWaitingOrder) {
   EXPECT_EQ(retry(), "not_parked");
   EXPECT_EQ(abort(), "cancel");
   carry_out(plan_abort(machine_, id_));
@@ -55,7 +54,7 @@ TEST_F(AdminTest, AWaitingOrderIsCanceled) {
   EXPECT_EQ(abort(), "finished");
 }
 
-TEST_F(AdminTest, ACustomerMayCancelUntilTheOrderIsBegun) {
+TEST_F(AdminTest, CustomerCanCancelOnlyBeforeBegin) {
   EXPECT_EQ(outcome(plan_cancel(machine_, {"b"})), "unknown_order");
   EXPECT_EQ(outcome(plan_cancel(machine_, id_)), "cancel");
   begin();
@@ -64,14 +63,14 @@ TEST_F(AdminTest, ACustomerMayCancelUntilTheOrderIsBegun) {
   EXPECT_EQ(outcome(plan_cancel(machine_, id_)), "begun");
 }
 
-TEST_F(AdminTest, WhatACustomerCanceledSaysSo) {
+TEST_F(AdminTest, CustomerCancellationRecordsReason) {
   carry_out(plan_cancel(machine_, id_));
   EXPECT_EQ(machine_.order(id_)->state, State::kCanceled);
   EXPECT_EQ(machine_.order(id_)->reason, "canceled_by_customer");
   EXPECT_EQ(outcome(plan_cancel(machine_, id_)), "finished");
 }
 
-TEST_F(AdminTest, AnUndecidedOrderIsDecidedAbort) {
+TEST_F(AdminTest, AbortOfUndecidedOrderDecidesAbort) {
   begin();
   EXPECT_EQ(retry(), "not_parked");
   EXPECT_EQ(abort(), "decide");
@@ -80,7 +79,7 @@ TEST_F(AdminTest, AnUndecidedOrderIsDecidedAbort) {
   EXPECT_EQ(abort(), "decided_abort");
 }
 
-TEST_F(AdminTest, WhatIsDecidedCommitIsNeverAborted) {
+TEST_F(AdminTest, AbortIsRejectedAfterCommitDecision) {
   begin();
   decide(Decision::kCommit);
   EXPECT_EQ(abort(), "decided_commit");
@@ -89,7 +88,7 @@ TEST_F(AdminTest, WhatIsDecidedCommitIsNeverAborted) {
   EXPECT_EQ(retry(), "resume");
 }
 
-TEST_F(AdminTest, UnlessItsCaptureWasRefusedForGood) {
+TEST_F(AdminTest, AbortFailsOrderWithDeclinedCapture) {
   begin();
   decide(Decision::kCommit);
   park(ParkKind::kCaptureRefused);
@@ -100,7 +99,7 @@ TEST_F(AdminTest, UnlessItsCaptureWasRefusedForGood) {
   EXPECT_EQ(machine_.order(id_)->abort_scope, AbortScope::kBoth);
 }
 
-TEST_F(AdminTest, AParkedUndecidedOrderMayBeRetriedOrAborted) {
+TEST_F(AdminTest, UndecidedOrderNeedingAttentionAllowsRetryAndAbort) {
   begin();
   park(ParkKind::kContradiction);
   EXPECT_EQ(retry(), "resume");
@@ -109,7 +108,7 @@ TEST_F(AdminTest, AParkedUndecidedOrderMayBeRetriedOrAborted) {
   EXPECT_EQ(machine_.order(id_)->state, State::kExecuting);
 }
 
-TEST_F(AdminTest, AParkedAbortIsOnlyRetried) {
+TEST_F(AdminTest, AbortedOrderNeedingAttentionAllowsOnlyRetry) {
   begin();
   decide(Decision::kAbort);
   park(ParkKind::kContradiction);
@@ -117,7 +116,7 @@ TEST_F(AdminTest, AParkedAbortIsOnlyRetried) {
   EXPECT_EQ(retry(), "resume");
 }
 
-TEST_F(AdminTest, ARetiredOrderHasEnded) {
+TEST_F(AdminTest, RetiredOrderIsReportedAsFinished) {
   begin();
   decide(Decision::kCommit);
   apply(Finish{id_, ""});
@@ -128,7 +127,7 @@ TEST_F(AdminTest, ARetiredOrderHasEnded) {
   EXPECT_EQ(detail().known.state, State::kCompleted);
 }
 
-TEST_F(AdminTest, TheDescriptionSaysWhereInTheQueueAndWhatWouldBeDone) {
+TEST_F(AdminTest, DescribeReportsQueuePositionAndAllowedActions) {
   apply(Submit{{"b"}, {}, {"EUR", 1}, "t", ShippingClass::kEconomy, "", 1'000'000});
   apply(Submit{{"c"}, {}, {"EUR", 1}, "t", ShippingClass::kExpress, "", 1'000'000});
   EXPECT_EQ(describe(machine_, TwoPhase({}), {"c"}, 0)->queue_place, 1u);
@@ -147,7 +146,7 @@ TEST_F(AdminTest, TheDescriptionSaysWhereInTheQueueAndWhatWouldBeDone) {
   EXPECT_EQ(detail().since_ms, kNow);
 }
 
-TEST_F(AdminTest, TheDescriptionSaysWhatAnOrderWaitsFor) {
+TEST_F(AdminTest, DescribeReportsPendingCall) {
   TwoPhase two_phase({});
   begin();
   const Duties duties = two_phase.step(machine_, 0);

@@ -9,11 +9,11 @@ namespace {
 using base::ByteReader;
 using base::ByteWriter;
 
-// Far above any legal message; a damaged count must not become an allocation.
+// Far above any valid order. Prevents a corrupt count from causing a huge allocation.
 constexpr uint64_t kLinesMax = 1'000;
 
-// The tag of a command is its place in the variant, which therefore only ever grows at the end.
-constexpr const char* kNames[] = {"submit", "begin",  "decide", "finish",    "park", "resume",
+// A command's tag is its index in the Command variant, so new commands must be appended.
+constexpr const char* kNames[] = {"submit", "begin",  "decide", "finish",    "mark_needs_attention", "resume",
                                   "fail",   "cancel", "retire", "configure", "time", "raise"};
 static_assert(std::size(kNames) == std::variant_size_v<Command>);
 
@@ -90,7 +90,7 @@ class Decoder {
  public:
   explicit Decoder(ByteReader& in) : in_(in) {}
 
-  // Empty when a value is outside its range; running out of bytes shows in the reader.
+  // Returns nullopt if a value is out of range. The caller checks the reader for truncated input.
   std::optional<Command> command(uint8_t tag) {
     Command command;
     switch (tag) {

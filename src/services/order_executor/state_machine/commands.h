@@ -15,14 +15,18 @@
 
 namespace bookstore::order_executor {
 
+// One order line.
 struct Line {
   std::string book_id;
   uint32_t quantity = 0;
   friend bool operator==(const Line&, const Line&) = default;
 };
 
-// What moves the machine. `clock` is the wire form of the order's vector clock after the event
-// that the entry records, so that a later leader continues the same history.
+// The commands in the Raft log, which OrderStateMachine applies, and their encoding. A `clock`
+// field holds the order's encoded vector clock after the event that the command records, so that a
+// later leader can continue the same history.
+//
+// Submit adds an order to the queue, unless cluster time has passed `accept_before_ms`.
 struct Submit {
   base::OrderId id;
   std::vector<Line> lines;
@@ -34,29 +38,31 @@ struct Submit {
   friend bool operator==(const Submit&, const Submit&) = default;
 };
 
-// Takes waiting orders out of the queue, in the order given. At most kBatchMax.
+// Starts executing up to kBatchMax waiting orders, in the given sequence.
 struct Begin {
   std::vector<base::OrderId> ids;
   friend bool operator==(const Begin&, const Begin&) = default;
 };
 
-// The commit point of the two-phase commit: the first one of an order wins.
+// Records the decision; this is the commit point of the two-phase commit. Only the first Decide of
+// an order takes effect.
 struct Decide {
   base::OrderId id;
   Decision decision = Decision::kNone;
-  AbortScope abort_scope = AbortScope::kBoth;  // read only when aborting
-  std::string reason;                          // out_of_stock, card_declined, …
+  AbortScope abort_scope = AbortScope::kBoth;  // Read only for kAbort.
+  std::string reason;  // For example out_of_stock or card_declined.
   std::string clock;
   friend bool operator==(const Decide&, const Decide&) = default;
 };
 
-// Every participant has acknowledged the decision.
+// Completes or fails an order after all participants have acknowledged the decision.
 struct Finish {
   base::OrderId id;
   std::string clock;
   friend bool operator==(const Finish&, const Finish&) = default;
 };
 
+// Stops executing an order until an operator intervenes.
 struct Park {
   base::OrderId id;
   ParkKind kind = ParkKind::kContradiction;
@@ -65,60 +71,62 @@ struct Park {
   friend bool operator==(const Park&, const Park&) = default;
 };
 
-// An operator lets a parked order go on from where it stopped.
+// Resumes an order that needs attention. Issued by an operator.
 struct Resume {
   base::OrderId id;
   friend bool operator==(const Resume&, const Resume&) = default;
 };
 
-// An operator gives up an order whose capture was refused for good: void, release, failed.
+// Aborts an order whose capture was permanently declined: the authorisation is voided, the stock is
+// released and the order fails. Issued by an operator.
 struct Fail {
   base::OrderId id;
   std::string reason;
   friend bool operator==(const Fail&, const Fail&) = default;
 };
 
-// Legal until Begin.
+// Cancels a waiting order. Illegal after Begin.
 struct Cancel {
   base::OrderId id;
   std::string reason;
   friend bool operator==(const Cancel&, const Cancel&) = default;
 };
 
-// An order whose terminal row is durable in PostgreSQL, and the newest accept_before that was ever
-// written for it: its row gets no other, so no Submit with a later one can exist (docs/adr/0006).
+// An order whose terminal row is durable in PostgreSQL, with the latest accept_before ever written
+// to that row. The row is final, so no Submit with a later accept_before can exist (docs/adr/0006).
 struct RetiredOrder {
   base::OrderId id;
   base::WallMs accept_before_ms = 0;
   friend auto operator<=>(const RetiredOrder&, const RetiredOrder&) = default;
 };
 
-// At most kBatchMax.
+// Replaces up to kBatchMax finished orders by small records that detect duplicate Submits.
 struct Retire {
   std::vector<RetiredOrder> orders;
   friend bool operator==(const Retire&, const Retire&) = default;
 };
 
-// The queue's rules, replicated because they decide the order of dispatch. Keys that were given
-// before stay as they are.
+// Sets the queue parameters. They are replicated because they determine the dispatch order. Orders
+// that are already queued keep their keys.
 struct Configure {
   uint64_t queue_capacity = 100'000;
   uint32_t executing_capacity = 64;
-  // No order that enters more than the difference of two offsets later overtakes.
+  // Added to the enqueue time to form the queue key. An order overtakes another by key only if it
+  // arrives later by less than the difference of their offsets.
   base::DurationMs class_offset_ms[kShippingClasses] = {0, 30'000, 120'000};
   friend bool operator==(const Configure&, const Configure&) = default;
 };
 
-// Only carries time.
+// Advances cluster time and has no other effect.
 struct Time {
   friend bool operator==(const Time&, const Time&) = default;
 };
 
-// Every member can read `format`: the group writes it from this entry on, which itself is still of
-// the format before.
+// Upgrades the cluster's format, once every member can read `format`. This entry itself is still
+// encoded in the previous format.
 struct Raise {
   uint32_t format = kFormat;
-  std::string version;  // one that reads it, for whoever cannot
+  std::string version;  // A software version that reads `format`, for error messages.
   friend bool operator==(const Raise&, const Raise&) = default;
 };
 
@@ -126,18 +134,18 @@ using Command = std::variant<Submit, Begin, Decide, Finish, Park, Resume, Fail, 
                              Configure, Time, Raise>;
 
 struct Entry {
-  base::WallMs time_ms = 0;  // the proposer's wall clock
+  base::WallMs time_ms = 0;  // Cluster time at which the entry was proposed.
   Command command;
   friend bool operator==(const Entry&, const Entry&) = default;
 };
 
-// The two-phase commit works in lists of at most this many orders.
+// Maximum number of orders in one participant call, Begin or Retire.
 inline constexpr size_t kBatchMax = 32;
 
 const char* command_name(const Command& command);
 
-// The bytes of an entry in the log (base/bytes.h; first byte: format). decode_entry is empty on
-// anything that encode_entry cannot have made.
+// Encodes and decodes a log entry (base/bytes.h). The first byte is the format version.
+// decode_entry() returns nullopt for malformed input or an unsupported format.
 std::string encode_entry(const Entry& entry, uint32_t format = kFormat);
 std::optional<Entry> decode_entry(std::string_view bytes);
 

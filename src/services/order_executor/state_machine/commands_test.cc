@@ -71,7 +71,7 @@ Command some_command(base::Random& random, size_t kind) {
   }
 }
 
-TEST(Entry, SurvivesTheLogUnchanged) {
+TEST(Entry, RoundTripsThroughEncoding) {
   base::SeededRandom random(1);
   for (int round = 0; round < 2'000; ++round) {
     const Entry entry{static_cast<base::WallMs>(random.next()),
@@ -82,12 +82,12 @@ TEST(Entry, SurvivesTheLogUnchanged) {
   }
 }
 
-TEST(Entry, CutOrExtendedBytesAreRefused) {
+TEST(Entry, TruncatedOrExtendedInputIsRejected) {
   base::SeededRandom random(2);
   for (size_t kind = 0; kind < std::variant_size_v<Command>; ++kind) {
     const std::string bytes = encode_entry({5, some_command(random, kind)});
     for (size_t size = 0; size < bytes.size(); ++size) {
-      EXPECT_FALSE(decode_entry(bytes.substr(0, size))) << kind << " cut to " << size;
+      EXPECT_FALSE(decode_entry(bytes.substr(0, size))) << kind << " truncated to " << size;
     }
     EXPECT_FALSE(decode_entry(bytes + '\0')) << kind;
   }
@@ -101,13 +101,13 @@ TEST(Entry, UnsupportedFormatIsRejected) {
   }
 }
 
-TEST(Entry, RandomBytesAreRefusedOrAreAnEntry) {
+TEST(Entry, CorruptInputIsRejectedOrRoundTrips) {
   base::SeededRandom random(3);
   for (int round = 0; round < 20'000; ++round) {
     std::string bytes =
         encode_entry({5, some_command(random, round % std::variant_size_v<Command>)});
     bytes[random.below(bytes.size())] = static_cast<char>(random.next());
-    // Decoding must never invent: what it accepts encodes to something that decodes to the same.
+    // Any entry that the decoder accepts must round-trip.
     if (const auto entry = decode_entry(bytes)) {
       EXPECT_EQ(decode_entry(encode_entry(*entry)), entry);
     }

@@ -9,7 +9,7 @@ namespace bookstore::order_executor {
 
 void DispatchQueue::push(base::OrderId id, int64_t key, uint64_t index) {
   const bool fresh = by_key_.emplace(Place{key, index}, std::move(id)).second;
-  BOOKSTORE_CHECK(fresh && key_by_index_.emplace(index, key).second, "index ", index, " again");
+  BOOKSTORE_CHECK(fresh && key_by_index_.emplace(index, key).second, "duplicate index ", index);
 }
 
 void DispatchQueue::dispatch(int64_t key, uint64_t index) {
@@ -19,7 +19,7 @@ void DispatchQueue::dispatch(int64_t key, uint64_t index) {
 
 void DispatchQueue::drop(int64_t key, uint64_t index) {
   BOOKSTORE_CHECK(by_key_.erase({key, index}) == 1 && key_by_index_.erase(index) == 1,
-                  "not waiting: key ", key, " index ", index);
+                  "order is not queued: key ", key, " index ", index);
 }
 
 std::vector<base::OrderId> DispatchQueue::next(size_t count) const {

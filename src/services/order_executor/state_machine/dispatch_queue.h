@@ -9,10 +9,12 @@
 
 namespace bookstore::order_executor {
 
-// The waiting orders. The smallest (key, index) is served first, where key = enqueue time + class
-// offset, given once and never re-sorted; one dispatch in kFairEvery serves the oldest waiting
-// order of any class instead, so no flood starves anyone.
-// A value of the replicated state: the same calls give the same answers on every replica.
+// Priority queue of the waiting orders, part of OrderStateMachine. The smallest (key, index) is
+// dispatched first. The key is the enqueue time plus the shipping class offset and never changes;
+// the index is that of the Submit entry. To prevent starvation under overload, one dispatch in
+// kFairEvery takes the oldest order of any class instead.
+//
+// Deterministic, so all replicas agree. Not thread-safe.
 class DispatchQueue {
  public:
   static constexpr uint64_t kFairEvery = 10;
@@ -20,15 +22,16 @@ class DispatchQueue {
   explicit DispatchQueue(uint64_t dispatched = 0) : dispatched_(dispatched) {}
 
   void push(base::OrderId id, int64_t key, uint64_t index);
-  // The order leaves the queue as the next dispatch. It must be waiting.
+  // Removes a queued order and counts it as a dispatch. The order must be in the queue.
   void dispatch(int64_t key, uint64_t index);
-  // The order leaves without being served. It must be waiting.
+  // Removes a queued order without counting a dispatch. The order must be in the queue.
   void drop(int64_t key, uint64_t index);
 
-  // The next `count` (or fewer) in the order in which they are to be dispatched. Changes nothing.
+  // Returns up to `count` orders in dispatch order, without removing them.
   std::vector<base::OrderId> next(size_t count) const;
 
-  // How many have a smaller (key, index). Walks past them: for people, not for every order.
+  // Returns the number of orders with a smaller (key, index). Takes linear time, so use it only for
+  // diagnostics.
   size_t ahead_of(int64_t key, uint64_t index) const;
 
   bool holds(uint64_t index) const { return key_by_index_.count(index) != 0; }
@@ -36,11 +39,11 @@ class DispatchQueue {
   uint64_t dispatched() const { return dispatched_; }
 
  private:
-  using Place = std::pair<int64_t, uint64_t>;  // key, index of the Submit entry
+  using Place = std::pair<int64_t, uint64_t>;  // Key and index of the Submit entry.
 
-  // Invariant: both maps hold the same orders; an index is in at most one place.
+  // Invariant: both maps hold the same orders, and indexes are unique.
   std::map<Place, base::OrderId> by_key_;
-  std::map<uint64_t, int64_t> key_by_index_;  // the front is the oldest
+  std::map<uint64_t, int64_t> key_by_index_;  // Oldest order first.
   uint64_t dispatched_ = 0;
 };
 

@@ -7,19 +7,20 @@
 
 namespace bookstore::order_executor {
 
-// The states are those of orders/state.h, as everywhere; the log moves an order from `submitting`
-// (a row that the machine has not accepted yet) on.
+// Enumerations shared by the state machine and the coordinator. Order states come from
+// orders/state.h. The log drives all transitions from `submitting`, the state of an order that the
+// state machine has not accepted yet.
 using orders::ShippingClass;
 using orders::State;
 inline constexpr int kShippingClasses = 3;
 
 enum class Decision : uint8_t { kNone = 0, kCommit = 1, kAbort = 2 };
 
-// Who may hold something of an order that is being aborted, so that nobody else is asked to undo:
-// a stock refusal ends without touching the card.
+// The participants that may hold a reservation for an aborted order. Only these receive Abort, so
+// an out-of-stock order never reaches payment.
 enum class AbortScope : uint8_t { kNobody = 0, kInventory = 1, kBoth = 2 };
 
-// Why an order waits for a person. Only a definitive refusal of the capture may be failed.
+// The reason why an order needs attention. The Fail command is legal only for kCaptureRefused.
 enum class ParkKind : uint8_t { kContradiction = 1, kCaptureRefused = 2 };
 
 }  // namespace bookstore::order_executor

@@ -25,7 +25,8 @@ Verdict OrderMachine::on(const Submit& c, Applied& applied) {
     raise_accept_before(c);
     return Verdict::kKnown;
   }
-  // The predicate by which forget_finished() forgets: an id is either still known or too late.
+  // expire_finished() uses the same condition, so a repeated Submit is always either detected as a
+  // duplicate or expired.
   if (time_ms_ > c.accept_before_ms) return Verdict::kExpired;
   if (queue_.size() >= configuration_.queue_capacity) return Verdict::kQueueFull;
   Order order;
@@ -47,7 +48,7 @@ Verdict OrderMachine::on(const Submit& c, Applied& applied) {
 Verdict OrderMachine::on(const Begin& c, Applied& applied) {
   for (const base::OrderId& id : c.ids) {
     Order* order = find_order(id);
-    // Canceled since it was chosen, or chosen twice.
+    // Skip an order that was canceled after it was selected, or that was selected twice.
     if (order == nullptr || order->state != State::kAccepted) continue;
     if (executing_.size() >= configuration_.executing_capacity) break;
     queue_.dispatch(order->key, order->accepted_index);
@@ -62,8 +63,8 @@ Verdict OrderMachine::on(const Decide& c, Applied& applied) {
   if (order->decision != Decision::kNone) return Verdict::kNoEffect;
   const bool parked = order->state == State::kNeedsAttention;
   if (order->state != State::kExecuting && !parked) return Verdict::kIllegal;
-  // An operator may abort an undecided parked order; only the coordinator, which has every yes,
-  // may commit.
+  // An operator may abort an undecided order that needs attention. Only the coordinator, which has
+  // collected all yes votes, may commit.
   if (parked && c.decision == Decision::kCommit) return Verdict::kIllegal;
   order->decision = c.decision;
   order->abort_scope = c.abort_scope;
@@ -112,7 +113,7 @@ Verdict OrderMachine::on(const Fail& c, Applied& applied) {
       order->park_kind != ParkKind::kCaptureRefused || order->decision != Decision::kCommit) {
     return Verdict::kIllegal;
   }
-  // Nothing was captured and nothing ever will be: the authorisation is voided, the hold released.
+  // The capture has failed permanently, so void the authorisation and release the stock.
   order->decision = Decision::kAbort;
   order->abort_scope = AbortScope::kBoth;
   move(*order, State::kExecuting, c.reason, "", applied);
@@ -132,7 +133,7 @@ Verdict OrderMachine::on(const Retire& c, Applied&) {
   bool illegal = false;
   for (const auto& [id, newest_ms] : c.orders) {
     const auto found = orders_.find(id);
-    if (found == orders_.end()) continue;  // retired before
+    if (found == orders_.end()) continue;  // Already retired.
     const Order& order = found->second;
     if (!orders::terminal(order.state)) {
       illegal = true;
@@ -161,7 +162,7 @@ Verdict OrderMachine::on(const Time&, Applied&) {
 
 Verdict OrderMachine::on(const Raise& c, Applied&) {
   BOOKSTORE_CHECK(c.format <= kFormat,
-                  "a member stops in front of what it cannot read: ", c.format);
+                  "a member must stop before applying an unsupported format: ", c.format);
   if (c.format <= format_) return Verdict::kNoEffect;
   format_ = c.format;
   format_version_ = c.version;
@@ -199,7 +200,8 @@ base::WallMs OrderMachine::accept_before_ms(const base::OrderId& id) const {
   return finished == finished_.end() ? 0 : finished->second.accept_before_ms;
 }
 
-// A repeated Submit with a later accept_before may itself come once more until then.
+// Extends the retention of the id, because a duplicate Submit with a later accept_before may itself
+// be repeated until that time.
 void OrderMachine::raise_accept_before(const Submit& c) {
   if (Order* order = find_order(c.id)) {
     order->accept_before_ms = std::max(order->accept_before_ms, c.accept_before_ms);
@@ -229,7 +231,7 @@ void OrderMachine::move(Order& order, State to, std::string reason, std::string_
   if (order.state == State::kExecuting) executing_.erase(order.id);
   if (to == State::kExecuting) executing_.insert(order.id);
   if (!clock.empty()) order.clock = clock;
-  // The reason of an abort is the order's until its end; moves on the way have none of their own.
+  // An aborted order keeps its abort reason through later transitions that have no reason.
   if (!reason.empty() || order.decision != Decision::kAbort) order.reason = std::move(reason);
   const State from = std::exchange(order.state, to);
   order.index = applied_index_;

@@ -16,15 +16,15 @@
 
 namespace bookstore::order_executor {
 
-// One order that the machine has accepted and not yet retired.
+// An order that has been accepted and not yet retired.
 struct Order {
   base::OrderId id;
   State state = State::kSubmitting;
-  uint64_t accepted_index = 0;  // of the Submit entry
-  uint64_t index = 0;           // of the entry that made `state`
-  base::WallMs changed_ms = 0;  // replicated time of that entry
-  int64_t key = 0;              // place in the queue while waiting
-  // Empty once the order is terminal: nothing is executed any more.
+  uint64_t accepted_index = 0;  // Index of the Submit entry.
+  uint64_t index = 0;  // Index of the entry that set `state`.
+  base::WallMs changed_ms = 0;  // Cluster time of that entry.
+  int64_t key = 0;  // Sort key in the DispatchQueue.
+  // `lines` and `card_token` are cleared when the order reaches a terminal state.
   std::vector<Line> lines;
   base::Money amount;
   std::string card_token;
@@ -33,14 +33,14 @@ struct Order {
 
   Decision decision = Decision::kNone;
   AbortScope abort_scope = AbortScope::kBoth;
-  ParkKind park_kind = ParkKind::kContradiction;  // read only while parked
+  ParkKind park_kind = ParkKind::kContradiction;  // Valid only while the order needs attention.
   std::string reason;
-  std::string clock;  // the order's vector clock after the last entry that carried one
+  std::string clock;  // Encoded vector clock from the last entry that carried one.
 
-  uint64_t hash = 0;  // of all of the above, as the state's hash counts it
+  uint64_t hash = 0;  // Hash of the fields above; this order's term in the state hash.
 };
 
-// A change of an order's state, for the projection and the logs.
+// A state transition of one order, consumed by the projector and the event log.
 struct Transition {
   base::OrderId id;
   State from = State::kSubmitting;
@@ -51,13 +51,14 @@ struct Transition {
   std::string clock;
 };
 
+// The outcome of applying one entry.
 enum class Verdict : uint8_t {
-  kApplied,    // the entry moved what it names (Begin, Retire: at least one of its orders)
-  kKnown,      // Submit of an order that was accepted before
-  kExpired,    // Submit after its accept_before
-  kQueueFull,  // Submit at the queue's capacity
-  kNoEffect,   // a Decide after the first, a repeated Finish, …: legal, changes nothing
-  kIllegal,    // a move that the tables forbid: counted
+  kApplied,  // The command took effect (Begin, Retire: for at least one order).
+  kKnown,  // Submit of an order that was already accepted.
+  kExpired,  // Submit after its accept_before.
+  kQueueFull,  // Submit while the queue is full.
+  kNoEffect,  // Legal, but changes nothing; for example a second Decide or Finish.
+  kIllegal,  // Not allowed in the order's state; counted in illegal().
 };
 
 struct Applied {
@@ -65,37 +66,41 @@ struct Applied {
   std::vector<Transition> transitions;
 };
 
-// What is known of one id, waiting, executing or finished.
+// The fields that are available for both live and retired orders.
 struct Known {
   State state = State::kAccepted;
   std::string reason;
   uint64_t index = 0;
-  std::string clock = {};  // as Order::clock; empty once it is retired
+  std::string clock = {};  // Same as Order::clock; empty once the order is retired.
 };
 
-// The accepted orders (docs/protocol.md S2, S3, E3): a pure function of the entries applied so far,
-// by strictly increasing index. Refusals are verdicts, never errors; the same entries give the same
-// state, byte for byte, on every replica. Not thread safe: the node's thread owns it.
+// The replicated state machine that holds all accepted orders (docs/protocol.md S2, S3, E3). It is
+// deterministic: the same entries produce byte-identical state on every replica. A rejected command
+// yields a Verdict, never an error.
+//
+// Not thread-safe; owned by the node thread.
 class OrderMachine {
  public:
   explicit OrderMachine(uint32_t format = kFormat) : format_(format) {}
 
+  // Applies `entry`. `index` must be greater than applied_index().
   Applied apply(uint64_t index, const Entry& entry);
 
-  // How long the id will be kept at least; 0 for one that is unknown.
+  // Returns the time until which the id is retained at least, or 0 if it is unknown.
   base::WallMs accept_before_ms(const base::OrderId& id) const;
-  // Empty for an id that was never accepted, or whose finish was forgotten (see Retire).
+  // Returns nullopt if the id was never accepted, or was retired and has expired (see Retire).
   std::optional<Known> find(const base::OrderId& id) const;
-  // Null for an order that is unknown or retired. Valid until the next apply.
+  // Returns null if the order is unknown or retired. The pointer is valid until the next apply().
   const Order* order(const base::OrderId& id) const;
-  // Accepted and not retired, by id.
+  // Returns all accepted orders that are not retired.
   const std::map<base::OrderId, Order>& orders() const { return orders_; }
-  // Being executed (parked orders are not among them), by id.
+  // Returns the ids of executing orders. Excludes orders that need attention.
   const std::set<base::OrderId>& executing() const { return executing_; }
-  // The next waiting orders, no more than `count` and than the executing capacity leaves room for.
+  // Returns the next waiting orders, limited by `count`, kBatchMax and the free executing capacity.
   std::vector<base::OrderId> next_to_begin(size_t count) const;
 
-  // 1: the smallest key of those that wait; 0: the order does not wait. Walks the queue.
+  // Returns the order's 1-based queue position by key, or 0 if it is not waiting. Takes linear
+  // time.
   size_t queue_place(const Order& order) const;
 
   size_t waiting() const { return queue_.size(); }
@@ -105,22 +110,24 @@ class OrderMachine {
   base::WallMs time_ms() const { return time_ms_; }
   uint64_t applied_index() const { return applied_index_; }
   const Configure& configuration() const { return configuration_; }
-  // What the group writes: entries, encode() and state_hash() (format_version.h).
+  // Returns the cluster's format for entries, encode() and state_hash(); see format_version.h.
   uint32_t format() const { return format_; }
-  // One that reads it; empty: nobody has said.
+  // Returns a software version that reads format(), or an empty string if none was recorded.
   const std::string& format_version() const { return format_version_; }
 
-  // The whole state (serialization.cc): decode ∘ encode is the identity, and equal states have
-  // equal bytes. Empty for bytes that encode() of no version up to this can have written.
+  // Serialises the whole state (serialization.cc). The encoding is canonical: equal states produce
+  // equal bytes. decode() returns nullopt for malformed input or an unsupported format.
   std::string encode() const;
   static std::optional<OrderMachine> decode(std::string_view bytes);
-  // Whether decode() knows the format of these bytes; if not, the version that does.
+  // Returns FailedPrecondition, naming the version to install, if `bytes` have a newer format than
+  // decode() supports.
   static absl::Status check_format_of(std::string_view bytes);
-  // Equal on replicas that applied the same entries, and on no others but by chance. Costs the same
-  // however many orders there are: each change of one changes the sum of all.
+  // Returns a hash for comparing replicas that have applied the same entries. Takes constant time,
+  // because the sum of the per-order hashes is maintained incrementally.
   uint64_t state_hash() const;
 
  private:
+  // The record that remains of a retired order.
   struct Finished {
     State state;
     std::string reason;
@@ -141,7 +148,7 @@ class OrderMachine {
   Verdict on(const Time& c, Applied& applied);
   Verdict on(const Raise& c, Applied& applied);
 
-  // To be changed.
+  // Returns the order for modification and schedules it for rehashing. Returns null if not found.
   Order* find_order(const base::OrderId& id);
   void raise_accept_before(const Submit& c);
   void move(Order& order, State to, std::string reason, std::string_view clock, Applied& applied);
@@ -149,7 +156,7 @@ class OrderMachine {
   bool take_back(Order order);
   bool take_back(base::OrderId id, Finished finished);
 
-  // serialization.cc
+  // Defined in serialization.cc.
   template <class Writer>
   void write_head(Writer& out) const;
   template <class Writer>
@@ -158,9 +165,9 @@ class OrderMachine {
   void hash_changed();
 
   std::map<base::OrderId, Order> orders_;
-  std::set<base::OrderId> executing_;  // exactly the orders_ in kExecuting
-  DispatchQueue queue_;                // exactly the orders_ in kAccepted
-  // Retired ids, kept so that a late Submit finds them; by_expiry_ holds the same ids.
+  std::set<base::OrderId> executing_;  // Exactly the orders_ in state kExecuting.
+  DispatchQueue queue_;  // Exactly the orders_ in state kAccepted.
+  // Retired orders, retained to detect duplicate Submits. by_expiry_ holds the same ids.
   std::unordered_map<base::OrderId, Finished> finished_;
   std::set<std::pair<base::WallMs, base::OrderId>> by_expiry_;
   Configure configuration_;
@@ -169,8 +176,8 @@ class OrderMachine {
   uint64_t illegal_ = 0;
   uint32_t format_;
   std::string format_version_;
-  uint64_t sum_ = 0;             // of the hashes of all orders, finished ones too
-  std::vector<Order*> changed_;  // by the entry that is being applied
+  uint64_t sum_ = 0;  // Sum of the hashes of all live and retired orders.
+  std::vector<Order*> changed_;  // Orders that the current entry may have modified.
 };
 
 }  // namespace bookstore::order_executor

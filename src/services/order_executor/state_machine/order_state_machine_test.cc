@@ -17,7 +17,7 @@ Submit submit_of(const std::string& id, ShippingClass shipping_class = ShippingC
   return {{id}, {{"book", 1}}, {"EUR", 1'000}, "token", shipping_class, "clock", accept_before_ms};
 }
 
-// A machine whose entries get their index and time here.
+// Wraps a state machine and assigns an index and a time to each entry.
 class Log {
  public:
   Applied add(Command command, base::DurationMs later_ms = 0) {
@@ -36,7 +36,7 @@ class Log {
   std::vector<Entry> entries_;
 };
 
-TEST(OrderMachine, AGoodOrderGoesThroughItsStates) {
+TEST(OrderStateMachine, CommittedOrderPassesThroughAllStates) {
   Log log;
   EXPECT_EQ(log.verdict(submit_of("a")), Verdict::kApplied);
   EXPECT_EQ(log.state("a"), State::kAccepted);
@@ -52,7 +52,7 @@ TEST(OrderMachine, AGoodOrderGoesThroughItsStates) {
   EXPECT_EQ(log.machine.illegal(), 0u);
 }
 
-TEST(OrderMachine, AnAbortKeepsItsReasonToTheEnd) {
+TEST(OrderStateMachine, FailedOrderKeepsAbortReason) {
   Log log;
   log.add(submit_of("a"));
   log.add(Begin{{{"a"}}});
@@ -62,7 +62,7 @@ TEST(OrderMachine, AnAbortKeepsItsReasonToTheEnd) {
   EXPECT_EQ(log.machine.find({"a"})->reason, "card_declined");
 }
 
-TEST(OrderMachine, TheFirstDecisionWins) {
+TEST(OrderStateMachine, FirstDecisionWins) {
   Log log;
   log.add(submit_of("a"));
   log.add(Begin{{{"a"}}});
@@ -72,7 +72,7 @@ TEST(OrderMachine, TheFirstDecisionWins) {
   EXPECT_EQ(log.state("a"), State::kCompleted);
 }
 
-TEST(OrderMachine, CancelIsRefusedOnceBegun) {
+TEST(OrderStateMachine, CancelIsIllegalAfterBegin) {
   Log log;
   log.add(submit_of("a"));
   log.add(submit_of("b"));
@@ -84,7 +84,7 @@ TEST(OrderMachine, CancelIsRefusedOnceBegun) {
   EXPECT_EQ(log.machine.illegal(), 1u);
 }
 
-TEST(OrderMachine, FinishNeedsADecision) {
+TEST(OrderStateMachine, FinishRequiresDecision) {
   Log log;
   log.add(submit_of("a"));
   EXPECT_EQ(log.verdict(Finish{{"a"}, ""}), Verdict::kIllegal);
@@ -94,7 +94,7 @@ TEST(OrderMachine, FinishNeedsADecision) {
   EXPECT_EQ(log.machine.illegal(), 3u);
 }
 
-TEST(OrderMachine, AParkedOrderGoesOnOrIsGivenUp) {
+TEST(OrderStateMachine, OrderNeedingAttentionCanBeResumedOrAborted) {
   Log log;
   for (const char* id : {"resumed", "failed", "undecided", "odd"}) log.add(submit_of(id));
   log.add(Begin{log.machine.next_to_begin(4)});
@@ -109,12 +109,12 @@ TEST(OrderMachine, AParkedOrderGoesOnOrIsGivenUp) {
 
   EXPECT_EQ(log.verdict(Resume{{"resumed"}}), Verdict::kApplied);
   EXPECT_EQ(log.machine.order({"resumed"})->decision, Decision::kCommit);
-  // Nothing was captured, so the commit may be given up; a mere contradiction may not.
+  // Fail is legal after a declined capture, but not after a protocol violation.
   EXPECT_EQ(log.verdict(Fail{{"failed"}, "given_up"}), Verdict::kApplied);
   EXPECT_EQ(log.machine.order({"failed"})->decision, Decision::kAbort);
   EXPECT_EQ(log.verdict(Fail{{"odd"}, "given_up"}), Verdict::kIllegal);
   EXPECT_EQ(log.verdict(Decide{{"odd"}, Decision::kAbort, {}, "", ""}), Verdict::kNoEffect);
-  // Before the decision an operator may abort; only the coordinator may commit.
+  // Before the decision, an operator may abort but only the coordinator may commit.
   EXPECT_EQ(log.verdict(Decide{{"undecided"}, Decision::kCommit, {}, "", ""}), Verdict::kIllegal);
   EXPECT_EQ(log.verdict(Decide{{"undecided"}, Decision::kAbort, {}, "operator", ""}),
             Verdict::kApplied);
@@ -125,7 +125,7 @@ TEST(OrderMachine, AParkedOrderGoesOnOrIsGivenUp) {
   EXPECT_EQ(log.machine.find({"undecided"})->reason, "operator");
 }
 
-TEST(OrderMachine, ARepeatedSubmitFindsTheFirstUntilItsTimeIsOver) {
+TEST(OrderStateMachine, DuplicateSubmitIsDetectedUntilAcceptBefore) {
   Log log;
   const Submit again = submit_of("a", ShippingClass::kExpress, kNow + 1'000);
   log.add(again);
@@ -138,7 +138,7 @@ TEST(OrderMachine, ARepeatedSubmitFindsTheFirstUntilItsTimeIsOver) {
   EXPECT_EQ(log.machine.order({"a"}), nullptr);
   EXPECT_EQ(log.verdict(again), Verdict::kKnown);
   EXPECT_EQ(log.state("a"), State::kCompleted);
-  // accept_before itself is still in time; afterwards a Submit is too late and need not be known.
+  // accept_before is inclusive. After it, a Submit expires, so the id can be dropped.
   log.add(Time{}, 1'000);
   EXPECT_EQ(log.machine.finished_kept(), 1u);
   log.add(Time{}, 1);
@@ -146,9 +146,9 @@ TEST(OrderMachine, ARepeatedSubmitFindsTheFirstUntilItsTimeIsOver) {
   EXPECT_EQ(log.verdict(submit_of("a", ShippingClass::kExpress, kNow + 1'000)), Verdict::kExpired);
 }
 
-// docs/adr/0006: the row of an approved order was given a new accept_before before it was submitted
-// again, and that Submit may arrive when all is over.
-TEST(OrderMachine, AFinishedOrderIsKnownUntilTheNewestAcceptBeforeOfItsRow) {
+// docs/adr/0006: an approved order's row receives a new accept_before before it is resubmitted, and
+// that second Submit may arrive after the order has finished.
+TEST(OrderStateMachine, RetiredIdIsRetainedUntilLatestAcceptBeforeOfRow) {
   Log log;
   log.add(submit_of("a", ShippingClass::kExpress, kNow + 1'000));
   log.add(Begin{{{"a"}}});
@@ -161,7 +161,7 @@ TEST(OrderMachine, AFinishedOrderIsKnownUntilTheNewestAcceptBeforeOfItsRow) {
   EXPECT_EQ(log.verdict(submit_of("a", ShippingClass::kExpress, kNow + 5'000)), Verdict::kExpired);
 }
 
-TEST(OrderMachine, ARepeatedSubmitWithALaterAcceptBeforeKeepsTheIdForLonger) {
+TEST(OrderStateMachine, DuplicateSubmitWithLaterAcceptBeforeExtendsRetention) {
   for (const bool live : {true, false}) {
     Log log;
     log.add(submit_of("a", ShippingClass::kExpress, kNow + 1'000));
@@ -177,7 +177,7 @@ TEST(OrderMachine, ARepeatedSubmitWithALaterAcceptBeforeKeepsTheIdForLonger) {
   }
 }
 
-TEST(OrderMachine, ALateSubmitExpiresEvenWhenTheWallClockWentBack) {
+TEST(OrderStateMachine, LateSubmitExpiresEvenIfEntryTimeGoesBackwards) {
   Log log;
   log.add(Time{}, 500);
   EXPECT_EQ(log.add(submit_of("a", ShippingClass::kStandard, kNow + 400), -500).verdict,
@@ -185,7 +185,7 @@ TEST(OrderMachine, ALateSubmitExpiresEvenWhenTheWallClockWentBack) {
   EXPECT_EQ(log.machine.time_ms(), kNow + 500);
 }
 
-TEST(OrderMachine, TheQueueIsBounded) {
+TEST(OrderStateMachine, FullQueueRejectsNewOrders) {
   Log log;
   Configure configure;
   configure.queue_capacity = 2;
@@ -198,7 +198,7 @@ TEST(OrderMachine, TheQueueIsBounded) {
   EXPECT_EQ(log.verdict(submit_of("c")), Verdict::kApplied);
 }
 
-TEST(OrderMachine, ExecutingIsBounded) {
+TEST(OrderStateMachine, BeginRespectsExecutingCapacity) {
   Log log;
   for (int i = 0; i < 100; ++i) log.add(submit_of(std::to_string(i)));
   while (!log.machine.next_to_begin(kBatchMax).empty()) {
@@ -209,20 +209,20 @@ TEST(OrderMachine, ExecutingIsBounded) {
   EXPECT_EQ(log.machine.waiting(), 36u);
 }
 
-// Offsets of Configure's default.
+// Returns the default queue offset of `shipping_class`.
 base::DurationMs offset_of(ShippingClass shipping_class) {
   return Configure{}.class_offset_ms[static_cast<int>(shipping_class)];
 }
 
-TEST(OrderMachine, OverAFloodEveryOrderIsServedWithinItsBound) {
+TEST(OrderStateMachine, WaitIsBoundedUnderOverload) {
   for (uint64_t seed = 0; seed < 6; ++seed) {
     base::SeededRandom random(seed);
     Log log;
-    std::map<base::OrderId, uint64_t> ahead;  // of a waiting order: older ones when it entered
+    std::map<base::OrderId, uint64_t> ahead;  // Queue length when each order was submitted.
     uint64_t served = 0;
     std::map<base::OrderId, uint64_t> served_at_entry;
     for (int round = 0; round < 300; ++round) {
-      // Far more comes in than goes out, mostly express.
+      // Submit mostly express orders, at times faster than they are dispatched.
       for (uint64_t i = random.below(4); i > 0; --i) {
         const std::string id = std::to_string(log.entries().size());
         const auto shipping_class =
@@ -234,9 +234,9 @@ TEST(OrderMachine, OverAFloodEveryOrderIsServedWithinItsBound) {
       }
       const auto next = log.machine.next_to_begin(1 + random.below(3));
       for (const auto& id : next) {
-        // Every tenth dispatch takes the oldest, so it is served after ten times the older ones.
+        // Every tenth dispatch takes the oldest order, which bounds the wait.
         EXPECT_LE(served - served_at_entry[id], 10 * (ahead[id] + 1)) << "seed " << seed;
-        // It overtakes only what entered less than the offsets' difference before it, or is older.
+        // An order overtakes an older one only within the difference of their class offsets.
         const Order& served_order = *log.machine.order(id);
         for (const auto& [other, order] : log.machine.orders()) {
           if (order.state != State::kAccepted || other == id) continue;
@@ -258,7 +258,7 @@ TEST(OrderMachine, OverAFloodEveryOrderIsServedWithinItsBound) {
   }
 }
 
-// Any entries in any order, most of them nonsense.
+// Returns random entries, most of which are illegal or have no effect.
 std::vector<Entry> random_entries(uint64_t seed) {
   base::SeededRandom random(seed);
   std::vector<Entry> entries;
@@ -309,7 +309,7 @@ std::vector<Entry> random_entries(uint64_t seed) {
   return entries;
 }
 
-TEST(OrderMachine, TheSameEntriesGiveTheSameStateAfterEveryOne) {
+TEST(OrderStateMachine, SameEntriesProduceSameHashAfterEachEntry) {
   for (uint64_t seed = 0; seed < 20; ++seed) {
     const auto entries = random_entries(seed);
     OrderMachine first;
@@ -321,16 +321,16 @@ TEST(OrderMachine, TheSameEntriesGiveTheSameStateAfterEveryOne) {
       first.apply(index, entry);
       second.apply(index, *decode_entry(encode_entry(entry)));
       ASSERT_EQ(first.state_hash(), second.state_hash()) << "seed " << seed << " entry " << index;
-      // The index is part of the state, so no entry leaves the hash where it was.
+      // The applied index is hashed, so every entry changes the hash.
       ASSERT_NE(first.state_hash(), previous);
       previous = first.state_hash();
-      // What each change added up to is what the state itself gives.
+      // decode() verifies the incrementally maintained hash against a recomputed one.
       ASSERT_TRUE(OrderMachine::decode(first.encode()).has_value()) << seed << " " << index;
     }
   }
 }
 
-TEST(OrderMachine, WhateverTheEntriesMovesAreLegalAndTerminalIsForEver) {
+TEST(OrderStateMachine, RandomEntriesProduceOnlyLegalTransitions) {
   uint64_t terminal_seen = 0;
   for (uint64_t seed = 100; seed < 140; ++seed) {
     OrderMachine machine;

@@ -1,6 +1,6 @@
-// The bytes of the whole state of an OrderMachine (base/bytes.h), and their hash. One state has one
-// encoding: ids ascend, nothing is optional. First come the format and a version that reads it, in
-// every format from 3 on, so that whoever cannot read the rest can say what to install.
+// Serialisation (base/bytes.h) and hashing of OrderStateMachine. The encoding is canonical: records
+// are sorted and no field is optional. From format 3 on, it starts with the format and a software
+// version that reads it, so that an older build can report which version to install.
 #include "base/bytes.h"
 #include "base/check.h"
 #include "order_executor/state_machine/order_state_machine.h"
@@ -11,11 +11,11 @@ namespace {
 using base::ByteReader;
 using base::ByteWriter;
 
-constexpr uint8_t kFirstMachine = 1;  // instead of the first format of groups
+constexpr uint8_t kFirstMachine = 1;  // First byte of a state in kOldestFormat.
 constexpr uint32_t kNamesItsFormat = 3;
 
-// Takes what a ByteWriter takes and keeps the hash of it: an order is hashed with each of its
-// changes.
+// Has the interface of ByteWriter but only computes a hash. It does not allocate, because an order
+// is rehashed on every change.
 class HashWriter {
  public:
   void u8(uint8_t value) {
@@ -51,7 +51,7 @@ class HashWriter {
 
   char buffer_[1'024];
   size_t size_ = 0;
-  uint64_t hash_ = 0;  // of what was in the buffer before
+  uint64_t hash_ = 0;  // Hash of the data already flushed from buffer_.
 };
 
 template <class Writer>
@@ -86,7 +86,7 @@ void write_configuration(const Configure& configuration, Writer& out) {
   for (const auto offset : configuration.class_offset_ms) out.u64(static_cast<uint64_t>(offset));
 }
 
-// The states that the log gives an order.
+// Returns true for the states that an order can have in the state machine.
 bool of_the_log(State state) {
   return state == State::kAccepted || state == State::kExecuting || state == State::kCompleted ||
          state == State::kFailed || state == State::kNeedsAttention || state == State::kCanceled;
@@ -220,13 +220,14 @@ std::optional<OrderMachine> OrderMachine::decode(std::string_view bytes) {
     reader.expect(orders::terminal(finished.state));
     if (!reader.ok() || !machine.take_back(std::move(id), std::move(finished))) return std::nullopt;
   }
-  // What the one who wrote it had counted, change by change: its memory was whole.
+  // Compare the recomputed hash with the writer's incremental one. A mismatch reveals memory
+  // corruption in the writer.
   if (machine.format_ >= kNamesItsFormat) reader.expect(reader.in().u64() == machine.state_hash());
   if (!reader.ok() || !reader.in().finished()) return std::nullopt;
   return machine;
 }
 
-// False for what encode() cannot have written.
+// Inserts a decoded order. Returns false if encode() cannot have produced it.
 bool OrderMachine::take_back(Order order) {
   if (!orders_.empty() && !(orders_.rbegin()->first < order.id)) return false;
   if (order.accepted_index > order.index || order.index > applied_index_) return false;

@@ -18,7 +18,7 @@ namespace {
 
 struct GoldenDirectory {
   const char* name;
-  uint64_t state_hash;  // hash of the encoded state when the directory was written
+  uint64_t state_hash;  // Hash of the encoded state when the directory was written.
 };
 constexpr uint64_t kGoldenTerm = 1;
 
@@ -44,7 +44,7 @@ class GoldenDirectoryTest : public testing::TestWithParam<GoldenDirectory> {
   static void check(const Replica& replica) {
     EXPECT_EQ(base::hash64(replica.machine().encode()), GetParam().state_hash);
     EXPECT_EQ(replica.machine().format(), 3u);
-    EXPECT_GT(replica.term(), kGoldenTerm) << "participants have seen that one as a fence";
+    EXPECT_GT(replica.term(), kGoldenTerm) << "participants have already received that term as a fence";
     EXPECT_TRUE(replica.leading());
     EXPECT_EQ(replica.machine().find({"first"})->state, State::kExecuting);
     EXPECT_EQ(replica.machine().find({"second"})->state, State::kAccepted);
@@ -91,7 +91,7 @@ TEST_P(GoldenDirectoryTest, OpensWithCorruptNewestSnapshot) {
   ASSERT_TRUE(start(disk).ok());
   std::vector<std::string> names = disk.list().value();
   std::erase_if(names, [](const auto& name) { return !absl::StartsWith(name, "snapshot-"); });
-  if (names.size() < 2) GTEST_SKIP() << "it has one, as every new log";
+  if (names.size() < 2) GTEST_SKIP() << "the directory has only the bootstrap snapshot";
   disk.flip(names.back(), 100);
   const auto replica = start(disk);
   ASSERT_TRUE(replica.ok()) << replica.status();
@@ -121,20 +121,20 @@ void expect_unsupported_format(Disk& disk) {
   EXPECT_EQ(disk.list().value(), files);
 }
 
-TEST(Adopt, LogEntriesWithoutSnapshotOrHardStateAreRejected) {
+TEST(Bootstrap, LogEntriesWithoutSnapshotOrHardStateAreRejected) {
   SimulatedDisk disk(1);
   ASSERT_TRUE(open_bare_log(disk)->append(std::nullopt, {{1, 1, encode_entry({1, Time{}})}}).ok());
   expect_unsupported_format(disk);
 }
 
-TEST(Adopt, SnapshotOfVersionOneIsRejected) {
+TEST(Bootstrap, SnapshotOfVersionOneIsRejected) {
   SimulatedDisk disk(1);
   ASSERT_TRUE(SnapshotStore(disk).save({.index = 9, .term = 1, .state = "x", .version = 1}).ok());
   expect_unsupported_format(disk);
 }
 
 // Commit cf6854a creates the log before the initial snapshot, and can crash between the two.
-TEST(Adopt, LogWithoutEntriesIsBootstrapped) {
+TEST(Bootstrap, LogWithoutEntriesIsBootstrapped) {
   SimulatedDisk disk(1);
   open_bare_log(disk);
   Replica::Config config;
@@ -147,7 +147,7 @@ TEST(Adopt, LogWithoutEntriesIsBootstrapped) {
   EXPECT_TRUE((*replica)->leading());
 }
 
-TEST(Adopt, LeaderRaisesAnOlderFormatDurablyByAnEntry) {
+TEST(Bootstrap, LeaderDurablyRaisesOlderFormat) {
   SimulatedDisk disk(1);
   ASSERT_TRUE(
       GroupLog::found(disk, {.voters = {1}}, OrderMachine(kFirstGroupFormat).encode()).ok());
@@ -168,7 +168,7 @@ TEST(Adopt, LeaderRaisesAnOlderFormatDurablyByAnEntry) {
   EXPECT_EQ(Replica::start(disk, config, random, 0, notes).value()->machine().format(), kFormat);
 }
 
-TEST(Adopt, AnEmptyDirectoryIsThatOfANewShop) {
+TEST(Bootstrap, EmptyDirectoryIsBootstrappedAfterCrashAtAnyPoint) {
   for (uint64_t crash_at = 0;; ++crash_at) {
     SimulatedDisk disk(crash_at);
     Replica::Config config;

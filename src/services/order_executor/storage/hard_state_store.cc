@@ -14,11 +14,11 @@ namespace {
 constexpr std::string_view kPromiseMagic = "BKPROM\r\n";
 constexpr uint32_t kPromiseVersion = 1;
 constexpr size_t kPromiseSize = 8 + 4 + 6 * 8;
-// One record is written whole or not at all. Two halves of records would be damage, and after a
-// failed sync and a crash there can be one in each file.
+// A record must be written atomically. A torn record reads as corrupt, and a failed sync followed
+// by a crash could leave one in each file.
 static_assert(kPromiseSize <= kTearUnit);
 
-constexpr uint64_t kLost = 1, kAlone = 2;  // flags
+constexpr uint64_t kLost = 1, kAlone = 2;
 
 std::string name_of(int slot) {
   return absl::StrCat("promise-", slot, ".bin");
@@ -85,7 +85,7 @@ absl::StatusOr<std::unique_ptr<Promises>> Promises::open(Disk& disk) {
     BOOKSTORE_ASSIGN_OR_RETURN(const std::string bytes, file->read(0, kPromiseSize));
     const auto written = decode(bytes);
     if (all_zeros(bytes)) {
-      ++missing;  // a crash between its making and its first record
+      ++missing;  // A crash occurred between creating the file and its first write.
     } else if (!written || written->sequence % 2 != static_cast<uint64_t>(slot)) {
       ++damaged;
     } else if (written->sequence >= promises->sequence_) {
@@ -96,16 +96,16 @@ absl::StatusOr<std::unique_ptr<Promises>> Promises::open(Disk& disk) {
   if (damaged == 2) {
     return absl::DataLossError(
         absl::StrCat("both ", name_of(0), " and ", name_of(1),
-                     " are damaged: restore the directory from a copy. A member of a group can be "
-                     "removed from it instead and join again with an empty directory: what it has "
-                     "promised the others is not known"));
+                     " are damaged, so the term and vote are unknown: restore the directory from a "
+                     "backup, or remove this member from the cluster and let it join again with an "
+                     "empty directory"));
   }
   promises->may_be_outdated_ = damaged + missing > 0;
   for (int slot = 0; slot < 2; ++slot) {
     if (promises->files_[slot] == nullptr) BOOKSTORE_RETURN_IF_ERROR(promises->make(slot));
   }
   if (missing > 0) BOOKSTORE_RETURN_IF_ERROR(disk.sync_directory());
-  // Both hold the same from now on: whichever is damaged next, the other knows it.
+  // Write the state to both files, so that either one can be lost later.
   BOOKSTORE_RETURN_IF_ERROR(promises->keep(promises->kept_));
   BOOKSTORE_RETURN_IF_ERROR(promises->keep(promises->kept_));
   return promises;

@@ -10,37 +10,39 @@
 
 namespace bookstore::order_executor {
 
-// What a member has promised the others, kept a second time beside its log: its term, its vote in
-// that term, and which entries of its log it may have lost. Were the term only in the log, damage
-// to one record there could make a member forget it, take entries of a leader that was deposed, and
-// so help to commit what a newer leader does not have (docs/adr/0025).
+// Second copy of the Raft hard state (term and vote) outside the WAL, together with a record of
+// possibly lost log entries. Used by RaftStorage. If the term were only in the WAL, one corrupt
+// record could make a member forget it, accept entries from a deposed leader, and so help to commit
+// entries that a newer leader lacks (docs/adr/0025).
 //
-// Two files of one record each, written in turn and synced, so that one of them is always whole:
-//   magic[8], version u32, sequence u64, term u64, vote u64, flags u64 (1: lost, 2: alone),
-//   lost after u64, sum u64
-// Their space is there from the start: a full disk keeps nobody from voting or stepping down. One
-// thread.
+// Two files hold one record each. They are written alternately and synced, so one is always intact:
+//   magic[8], version u32, sequence u64, term u64, vote u64,
+//   flags u64 (1: entries lost, 2: single member), lost after u64, checksum u64
+// Both are preallocated, so a full disk cannot prevent a member from voting or stepping down.
+//
+// Not thread-safe.
 class Promises {
  public:
   struct Kept {
     uint64_t term = 0;
     uint64_t vote = 0;
-    // What was acknowledged after this entry may be lost.
+    // If set, acknowledged entries after this index may have been lost.
     std::optional<uint64_t> lost_after;
-    // It was always the only member of its group: nobody else knows what it may lose.
+    // True if this has always been the cluster's only member, so no peer can repair its log.
     bool alone = false;
     friend bool operator==(const Kept&, const Kept&) = default;
   };
 
-  // A member has used this directory.
+  // Returns true if either file exists, which means that a member has used this directory.
   static absl::StatusOr<bool> made(Disk& disk);
-  // Makes the files where there are none. DataLoss when neither can be read.
+  // Loads the newest intact record and creates missing files. Returns DataLoss if both files are
+  // corrupt. `disk` must outlive the store.
   static absl::StatusOr<std::unique_ptr<Promises>> open(Disk& disk);
 
   const Kept& kept() const { return kept_; }
-  // One of the two could not be read at the start: it may have been the newer one.
+  // Returns true if a file was missing or corrupt at open(). It may have held the newer record.
   bool may_be_outdated() const { return may_be_outdated_; }
-  // Durable when it returns OK. After an error the process has to start again.
+  // Writes and syncs `stored`. After an error, the process must restart.
   absl::Status keep(const Kept& kept);
 
  private:
@@ -49,7 +51,7 @@ class Promises {
 
   Disk& disk_;
   std::unique_ptr<DiskFile> files_[2];
-  uint64_t sequence_ = 0;  // of the newest record; it lies in files_[sequence_ % 2]
+  uint64_t sequence_ = 0;  // Sequence number of the newest record, in files_[sequence_ % 2].
   Kept kept_;
   bool may_be_outdated_ = false;
 };

@@ -42,7 +42,7 @@ std::vector<SnapshotChunk> PartialSnapshot::load() {
 
 void PartialSnapshot::add(const SnapshotChunk& chunk) {
   const bool anew = chunk.offset == 0;
-  if (!anew && size_ == 0) return;  // its beginning is not there
+  if (!anew && size_ == 0) return;  // The earlier chunks were not stored.
   if (anew) size_ = 0;
   base::ByteWriter out;
   const std::string encoded = encode(chunk);

@@ -8,24 +8,25 @@
 
 namespace bookstore::order_executor {
 
-// What has arrived of a snapshot that is under way, beside the log: a member that is started again
-// meanwhile goes on from there. Best effort: what could not be kept or read is sent once more. The
-// disk's thread.
-//   file = { size u32 little-endian, encode(SnapshotChunk)[size] }, in the order of their offsets
+// Persists the chunks received so far of a leader's snapshot, so that the transfer can resume after
+// a restart. Best effort: chunks that cannot be written or read are transferred again.
+//   file = { size u32 little-endian, encode(SnapshotChunk)[size] }, in ascending offset order
+//
+// Not thread-safe; used on the disk thread.
 class PartialSnapshot {
  public:
   explicit PartialSnapshot(Disk& disk) : disk_(disk) {}
 
-  // From the first on, without a gap; up to what is damaged.
+  // Returns the stored chunks, from the first one up to the first corrupt one.
   std::vector<SnapshotChunk> load();
-  // Durable when this returns. One of offset 0 begins anew.
+  // Appends and syncs `chunk`. A chunk with offset 0 starts a new file. Errors discard the file.
   void add(const SnapshotChunk& chunk);
-  // The snapshot has its own file now.
+  // Deletes the file. Called once the complete snapshot has been saved.
   void remove();
 
  private:
   Disk& disk_;
-  uint64_t size_ = 0;  // of what load() read and add() wrote
+  uint64_t size_ = 0;  // Bytes read by load() plus bytes written by add().
 };
 
 }  // namespace bookstore::order_executor

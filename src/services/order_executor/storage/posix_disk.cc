@@ -53,7 +53,7 @@ class PosixFile final : public DiskFile {
     return absl::OkStatus();
   }
 
-  // Never repeated after a failure: the kernel may have forgotten which pages were dirty.
+  // Does not retry a failed sync, because the kernel may have marked the dirty pages clean.
   absl::Status sync() override {
     if (::fdatasync(file_) != 0) return system_error(errno, absl::StrCat("sync ", path_));
     return absl::OkStatus();
@@ -102,7 +102,7 @@ class PosixFile final : public DiskFile {
 
 absl::StatusOr<std::unique_ptr<PosixDisk>> PosixDisk::open_directory(const std::string& path) {
   if (::mkdir(path.c_str(), 0700) == 0) {
-    // The name of a new directory is durable only when its parent is.
+    // A new directory is durable only after its parent has been synced.
     const std::string parent = path.substr(0, path.find_last_of('/') + 1);
     const int above = ::open(parent.empty() ? "." : parent.c_str(), O_RDONLY | O_DIRECTORY);
     if (above < 0) return system_error(errno, absl::StrCat("open ", parent));
@@ -111,7 +111,7 @@ absl::StatusOr<std::unique_ptr<PosixDisk>> PosixDisk::open_directory(const std::
     ::close(above);
     if (synced != 0) return system_error(error, absl::StrCat("sync ", parent));
   } else if (errno != EEXIST) {
-    return system_error(errno, absl::StrCat("make the log directory ", path));
+    return system_error(errno, absl::StrCat("create the log directory ", path));
   }
   const int directory = ::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
   if (directory < 0) return system_error(errno, absl::StrCat("open the log directory ", path));

@@ -7,11 +7,12 @@
 
 namespace bookstore::order_executor {
 
-// A directory of the file system. Holds a lock on it, so that two executors never share a log.
+// Implements Disk on a POSIX directory. Holds an exclusive flock(2), so that two executors never
+// share a log.
 class PosixDisk final : public Disk {
  public:
-  // Makes the directory (one level) with mode 0700 if it is missing. FailedPrecondition when
-  // another process has it.
+  // Opens and locks `path`. Creates it with mode 0700 if it is missing, but not its parents.
+  // Returns FailedPrecondition if it is already locked.
   static absl::StatusOr<std::unique_ptr<PosixDisk>> open_directory(const std::string& path);
   ~PosixDisk() override;
   PosixDisk(const PosixDisk&) = delete;
@@ -32,12 +33,12 @@ class PosixDisk final : public Disk {
   absl::StatusOr<std::unique_ptr<DiskFile>> open_file(const std::string& name, int flags);
 
   const std::string path_;
-  const int directory_;  // descriptor
-  const int lock_;       // descriptor of the locked file
+  const int directory_;  // File descriptor.
+  const int lock_;  // File descriptor of the lock file.
 };
 
-// Names the time since this machine was started, through which its steady clock counts; empty where
-// the system does not tell.
+// Returns the kernel's boot id, or an empty string if it is unavailable. Steady clock readings are
+// comparable only within one boot.
 std::string boot_id();
 
 }  // namespace bookstore::order_executor

@@ -30,7 +30,7 @@ class PosixDiskTest : public testing::Test {
   std::string folder_;
 };
 
-TEST_F(PosixDiskTest, KeepsWhatWasWritten) {
+TEST_F(PosixDiskTest, FileOperationsRoundTrip) {
   auto disk = open();
   {
     auto file = disk->create("a.tmp");
@@ -53,7 +53,7 @@ TEST_F(PosixDiskTest, KeepsWhatWasWritten) {
   EXPECT_EQ(disk->open("a").status().code(), absl::StatusCode::kNotFound);
 }
 
-TEST_F(PosixDiskTest, IsForTheOwnerAlone) {
+TEST_F(PosixDiskTest, FilesAreAccessibleOnlyToOwner) {
   auto disk = open();
   ASSERT_TRUE(disk->create("a").ok());
   struct stat status {};
@@ -63,7 +63,7 @@ TEST_F(PosixDiskTest, IsForTheOwnerAlone) {
   EXPECT_EQ(status.st_mode & 0777, 0600u);
 }
 
-TEST_F(PosixDiskTest, TwoExecutorsNeverShareALog) {
+TEST_F(PosixDiskTest, LockedDirectoryCannotBeOpenedAgain) {
   auto disk = open();
   const auto second = PosixDisk::open_directory(folder_ + "/log");
   EXPECT_EQ(second.status().code(), absl::StatusCode::kFailedPrecondition);
@@ -71,13 +71,13 @@ TEST_F(PosixDiskTest, TwoExecutorsNeverShareALog) {
   EXPECT_TRUE(PosixDisk::open_directory(folder_ + "/log").ok());
 }
 
-TEST_F(PosixDiskTest, AMissingParentIsSaid) {
+TEST_F(PosixDiskTest, MissingParentReturnsNotFound) {
   const auto disk = PosixDisk::open_directory(folder_ + "/not/there");
   EXPECT_EQ(disk.status().code(), absl::StatusCode::kNotFound);
 }
 
-// The same log as on the simulated disk, on this machine's file system.
-TEST_F(PosixDiskTest, TheLogRollsAndIsReadAgain) {
+// Runs the log on the real file system; the other storage tests use SimulatedDisk.
+TEST_F(PosixDiskTest, LogRollsSegmentsAndRecoversAfterRestart) {
   Replica::Config config;
   config.member.log.segment_size = 4'096;
   base::SeededRandom random(1);

@@ -10,7 +10,7 @@
 namespace bookstore::order_executor {
 namespace {
 
-// Where a group begins: the founders' common snapshot.
+// Term and index of the bootstrap snapshot that all initial members share.
 constexpr raft::EntryId kFoundation{1, 1};
 
 Snapshot file_of(const raft::Snapshot& snapshot) {
@@ -25,7 +25,8 @@ std::optional<HardState> hard_state_of(const std::vector<raft::Message>& appends
   return newest;
 }
 
-// Of which entry adds a peer nothing needs to be known: only that one may come.
+// Returns true if the write contains a snapshot or a configuration change. This is conservative: it
+// does not check whether a peer is actually added.
 bool may_bring_peers(const GroupLog::Write& write) {
   return std::any_of(write.appends.begin(), write.appends.end(), [](const raft::Message& append) {
     return append.snapshot != nullptr ||
@@ -59,7 +60,7 @@ absl::Status GroupLog::recover(std::vector<std::string>& notes) {
     partial_.remove();
     pieces_.clear();
   }
-  if (promises_->kept().term == 0) {  // the first start in this directory
+  if (promises_->kept().term == 0) {  // First start in this directory.
     const raft::ConfState& config = image_.snapshot()->config;
     const raft::ConfState lone{config.voters, {}, {}, {}, false};
     BOOKSTORE_RETURN_IF_ERROR(keep_alone(config.voters.size() == 1 && config == lone));
@@ -71,21 +72,21 @@ absl::Status GroupLog::load_snapshot(std::vector<std::string>& notes) {
   BOOKSTORE_ASSIGN_OR_RETURN(const SnapshotStore::Loaded loaded, snapshots_.load());
   if (!loaded.newest && !loaded.damaged.empty() && alone()) {
     return absl::DataLossError(
-        "no snapshot that can be read is beside the order log; restore the directory from a copy, "
-        "accepted orders are missing");
+        "the order log has no readable snapshot, so accepted orders are missing; restore the "
+        "directory from a backup");
   }
   for (const std::string& name : loaded.damaged) {
-    notes.push_back(absl::StrCat("the snapshot ", name, " is damaged and set aside"));
+    notes.push_back(absl::StrCat("the snapshot ", name, " is damaged and was quarantined"));
   }
   BOOKSTORE_RETURN_IF_ERROR(snapshots_.set_aside(loaded.damaged));
   if (!loaded.newest) return absl::OkStatus();
   auto snapshot = raft::decode_snapshot(loaded.newest->state);
   if (!snapshot || snapshot->at.index != loaded.newest->index) {
     return absl::DataLossError(absl::StrCat("the snapshot ", snapshot_name(loaded.newest->index),
-                                            " is whole, but not one that this version can read"));
+                                            " has a valid checksum, but this version cannot decode it"));
   }
   const bool installed = image_.install(std::make_shared<raft::Snapshot>(std::move(*snapshot)));
-  BOOKSTORE_CHECK(installed, "into an empty image");
+  BOOKSTORE_CHECK(installed, "cannot install a snapshot into empty storage");
   return absl::OkStatus();
 }
 
@@ -107,12 +108,12 @@ absl::Status GroupLog::open_log(std::vector<std::string>& notes) {
   const auto on_loss = [this](raft::Index after) -> absl::Status {
     if (promises_->may_be_outdated()) {
       return absl::DataLossError(
-          "the order log and one of the promises beside it are damaged: in which term this member "
-          "has voted is not known; remove it from the group and let it join again with an empty "
+          "the order log and one of its hard state files are damaged, so this member's term and "
+          "vote are unknown; remove it from the cluster and let it join again with an empty "
           "directory");
     }
     Promises::Kept kept = promises_->kept();
-    // Not repaired of an earlier loss, it knows no more than it did then.
+    // If an earlier loss has not been repaired yet, keep the lower index.
     kept.lost_after = std::min(kept.lost_after.value_or(after), after);
     return promises_->keep(kept);
   };
@@ -128,8 +129,8 @@ absl::Status GroupLog::open_log(std::vector<std::string>& notes) {
   return reconcile(recovered);
 }
 
-// In a log that has lost something, entries behind the snapshot need not be those that follow it:
-// what was lost may have replaced them. Only a commit index beyond it proves that they do.
+// After a loss, the entries beyond the snapshot may be stale: the lost records may have overwritten
+// them. Discard them unless the recovered commit index has reached the snapshot.
 absl::Status GroupLog::connect_to_snapshot(const Wal::Recovered& recovered) {
   const raft::EntryId snapshot = image_.snapshot()->at;
   if (!promises_->kept().lost_after || recovered.hard_state.commit >= snapshot.index) {
@@ -138,7 +139,7 @@ absl::Status GroupLog::connect_to_snapshot(const Wal::Recovered& recovered) {
   return wal_->append({std::nullopt, snapshot, {}});
 }
 
-// The log's word and the promises' are made one.
+// Merges the hard state from the WAL with the copy in HardStateStore.
 absl::Status GroupLog::reconcile(const Wal::Recovered& recovered) {
   if (image_.last_index() > wal_->last_index()) image_.truncate_to(wal_->last_index());
   HardState state = recovered.hard_state;
@@ -147,13 +148,14 @@ absl::Status GroupLog::reconcile(const Wal::Recovered& recovered) {
     state.term = kept.term;
     state.vote = kept.vote;
   }
-  // A batch that was cut may have begun a term, and participants may have seen it as a fence. The
-  // promises know of it, unless they are new or the newer one is damaged.
+  // A truncated batch may have started a term that participants have received as a fence.
+  // HardStateStore has that term unless a file was missing or corrupt; in that case, skip one term
+  // for each such batch.
   if (alone() && recovered.doubtful_copies > 0 && promises_->may_be_outdated()) {
     state.term += recovered.doubtful_copies;
     state.vote = raft::kNobody;
   }
-  // What is lost above may have been committed; its time comes again.
+  // The commit index may point into the lost entries. It advances again when they are repaired.
   state.commit = std::clamp(state.commit, image_.first_index() - 1, image_.last_index());
   lost_after_ = kept.lost_after;
   image_.set_hard_state({state.term, state.vote, state.commit});
@@ -178,7 +180,7 @@ absl::Status GroupLog::write(const Write& write) {
   for (const SnapshotChunk& piece : write.pieces) partial_.add(piece);
   Wal::Batch batch;
   batch.hard_state = hard_state_of(write.appends);
-  // First, so that the log never knows of a promise that these do not.
+  // Save the hard state first, so that the WAL never has a newer term or vote than HardStateStore.
   BOOKSTORE_RETURN_IF_ERROR(keep_promises(write, batch.hard_state));
   std::vector<Wal::EntryView> views;
   for (const raft::Message& append : write.appends) {
@@ -189,7 +191,7 @@ absl::Status GroupLog::write(const Write& write) {
   batch.entries = views;
   if (!write.appends.empty() && write.appends.front().snapshot != nullptr) {
     const raft::Snapshot& snapshot = *write.appends.front().snapshot;
-    // Durable before the log counts on it.
+    // The snapshot must be durable before the WAL refers to it.
     BOOKSTORE_RETURN_IF_ERROR(snapshots_.save(file_of(snapshot)));
     partial_.remove();
     batch.restart = snapshot.at;
@@ -224,7 +226,7 @@ absl::Status GroupLog::save(const raft::Snapshot& snapshot) {
 
 raft::Index GroupLog::saved(const raft::SnapshotPtr& snapshot) {
   const raft::Index before = image_.snapshot()->at.index;
-  if (snapshot->at.index <= before) return 0;  // a leader's was newer
+  if (snapshot->at.index <= before) return 0;  // A newer snapshot has arrived from the leader.
   image_.keep(snapshot);
   if (snapshot->at.index > options_.kept_entries) {
     (void)image_.compact(snapshot->at.index - options_.kept_entries);

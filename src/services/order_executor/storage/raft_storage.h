@@ -14,60 +14,64 @@
 
 namespace bookstore::order_executor {
 
-// The durable half of a member of a group: log, snapshots and promises on one disk, and in memory
-// what the consensus core reads of them. Two threads may use it: the disk functions (write, save)
-// on one, the rest on the core's; neither touches what the other does.
+// The durable state of one Raft member: WAL, snapshots and HardStateStore in one directory, plus
+// the in-memory copy that the Raft core reads. Used by RaftDriver.
+//
+// Not thread-safe, but its state is partitioned by thread: write() and wal() belong to the disk
+// thread, save() may run on a snapshot thread, and all other methods belong to the Raft thread.
 class GroupLog {
  public:
   struct Options {
     uint64_t segment_size = 16 << 20;
-    // Entries that stay in memory behind a snapshot, for members that are a little behind.
+    // Entries kept in memory before the latest snapshot, for followers that lag slightly.
     uint64_t kept_entries = 5'000;
   };
 
-  // Makes an empty directory a founding member's: all founders must be given the same. The state is
-  // the machine's before any entry. FailedPrecondition where there is a member already.
+  // Initialises an empty directory for an initial member of a new cluster. All initial members must
+  // use the same `config` and `state`, the encoded state machine before any entry. Returns
+  // FailedPrecondition if the directory is not empty.
   static absl::Status found(Disk& disk, const raft::ConfState& config, std::string_view state);
-  // A directory that was never founded is that of a member to be: it waits to be told the state.
-  // DataLoss when what the member has promised the others cannot be known any more. Who is its
-  // group's only member, and always was, has nobody to ask: its log is cut or refused as wal.h says
-  // for one that is alone.
+  // Recovers the state in `disk`, which must outlive the result, and appends messages for the
+  // operator to `notes`. A directory that was never bootstrapped opens as a joining member, which
+  // waits for a snapshot. Returns DataLoss if the term and vote cannot be determined. A member that
+  // has always been the only one has no peer to repair from, so the single-member rules in wal.h
+  // apply.
   static absl::StatusOr<std::unique_ptr<GroupLog>> open(Disk& disk, const Options& options,
                                                         std::vector<std::string>& notes);
 
-  // What the core reads; its thread only.
+  // Returns the log as the Raft core reads it. Raft thread only.
   const raft::Storage& storage() const { return image_; }
   raft::SnapshotPtr newest_snapshot() const { return image_.snapshot(); }
-  // What had arrived of a leader's snapshot before this start; once.
+  // Removes and returns the chunks of a leader's snapshot that were received before the restart.
   std::vector<SnapshotChunk> take_pieces() { return std::exchange(pieces_, {}); }
-  // What was acknowledged after this entry may not be here any more.
+  // If set, acknowledged entries after this index may have been lost.
   const std::optional<raft::Index>& lost_after() const { return lost_after_; }
 
-  // Messages to the core's storage thread, in order, made durable with one sync. At most the first
-  // carries a snapshot.
+  // A batch of the Raft core's storage messages, in order, made durable with one WAL sync. Only the
+  // first message may carry a snapshot.
   struct Write {
     std::vector<raft::Message> appends;
-    // The loss that the core has learnt to be repaired is forgotten.
+    // Clears lost_after(), because the Raft core has finished log repair.
     bool repaired = false;
-    // Segments and snapshots that are not needed from here back are removed; 0: none.
+    // Removes segments with no entries after this index, and old snapshots. 0 removes nothing.
     raft::Index prune_to = 0;
-    // Space for the log's reserve may be there again.
+    // Tries to allocate the WAL's reserve segment again.
     bool try_reserve = false;
-    // Of a leader's snapshot, as they arrived.
+    // Received chunks of a leader's snapshot, in arrival order.
     std::vector<SnapshotChunk> pieces;
   };
-  // On the disk's thread. The first error is final.
+  // Makes `write` durable. Disk thread only. The caller must not write again after an error.
   absl::Status write(const Write& write);
-  // On the core's, after that.
+  // Applies `write` to the in-memory copy after write() has succeeded. Raft thread only.
   void written(const Write& write);
 
-  // A snapshot of our own. On a thread of its own; then saved() on the core's, which returns from
-  // where back the log is needless now (Write::prune_to): the log reaches back to the snapshot
-  // before this one, should this one be damaged one day.
+  // save() writes a locally created snapshot and may run on its own thread. Afterwards, call
+  // saved() on the Raft thread. It returns the value for Write::prune_to, which is the index of the
+  // previous snapshot: the log is retained from there in case the new snapshot becomes corrupt.
   absl::Status save(const raft::Snapshot& snapshot);
   raft::Index saved(const raft::SnapshotPtr& snapshot);
 
-  // Disk's thread.
+  // Disk thread only.
   const Wal& wal() const { return *wal_; }
 
  private:
@@ -79,17 +83,17 @@ class GroupLog {
   bool alone() const { return promises_->kept().alone; }
   absl::Status connect_to_snapshot(const Wal::Recovered& recovered);
   absl::Status reconcile(const Wal::Recovered& recovered);
-  // In both files: the one that is damaged next must not bring the old word back.
+  // Writes the flag to both hard state files, so that losing one cannot restore the old value.
   absl::Status keep_alone(bool alone);
   absl::Status keep_promises(const Write& write, const std::optional<HardState>& hard_state);
   absl::Status prune(raft::Index to);
 
   const Options options_;
-  // The core's thread.
+  // Used by the Raft thread.
   raft::MemoryStorage image_;
   std::optional<raft::Index> lost_after_;
   std::vector<SnapshotChunk> pieces_;
-  // The disk's thread.
+  // Used by the disk thread.
   SnapshotStore snapshots_;
   PartialSnapshot partial_;
   Disk& disk_;

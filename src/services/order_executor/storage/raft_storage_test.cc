@@ -1,5 +1,5 @@
-// What a member of a group finds on its disk: after crashes all it has promised, after damage what
-// is left and the knowledge that something is missing.
+// Tests RaftStorage recovery. A crash must lose nothing that was acknowledged. After corruption,
+// the intact prefix must be recovered and the loss recorded.
 #include "order_executor/storage/raft_storage.h"
 
 #include <gtest/gtest.h>
@@ -43,21 +43,21 @@ raft::Index last_index(const GroupLog& log) {
   return log.storage().last_index();
 }
 
-TEST(GroupLog, AFounderBeginsWithTheFoundersSnapshotAndAnotherMemberWithNothing) {
+TEST(RaftStorage, InitialMemberStartsWithBootstrapSnapshotAndJoinerStartsEmpty) {
   SimulatedDisk disk(1);
   found(disk);
   const auto founder = open_log(disk);
   ASSERT_TRUE(founder.ok()) << founder.status();
   EXPECT_EQ(last_index(**founder), 1u);
   EXPECT_EQ((*founder)->storage().start().config, kThree);
-  EXPECT_FALSE(GroupLog::found(disk, kThree, "").ok()) << "there is a member already";
+  EXPECT_FALSE(GroupLog::found(disk, kThree, "").ok()) << "the directory is already bootstrapped";
   SimulatedDisk empty(2);
   const auto joiner = open_log(empty);
   ASSERT_TRUE(joiner.ok());
   EXPECT_EQ(last_index(**joiner), 0u);
 }
 
-TEST(GroupLog, EntriesThatReplaceOthersAreThereAfterAPowerLoss) {
+TEST(RaftStorage, OverwritingEntriesSurvivePowerLoss) {
   SimulatedDisk disk(3);
   found(disk);
   {
@@ -75,7 +75,7 @@ TEST(GroupLog, EntriesThatReplaceOthersAreThereAfterAPowerLoss) {
   EXPECT_FALSE((*log)->lost_after().has_value());
 }
 
-TEST(GroupLog, ASnapshotFromALeaderReplacesTheLog) {
+TEST(RaftStorage, LeaderSnapshotReplacesLog) {
   SimulatedDisk disk(4);
   found(disk);
   {
@@ -99,9 +99,9 @@ TEST(GroupLog, ASnapshotFromALeaderReplacesTheLog) {
   EXPECT_EQ(last_index(**log), 52u);
 }
 
-// Every byte of the log in turn: the member starts, keeps what is whole, and knows the rest
-// missing; its term never falls.
-TEST(GroupLog, DamageAnywhereIsKnownAndTheTermIsKept) {
+// Corrupts every third byte of the log in turn. The member must start, keep the intact prefix,
+// record the loss and never lower its term.
+TEST(RaftStorage, CorruptionAtAnyOffsetIsRecordedAndTermIsPreserved) {
   uint64_t lost = 0;
   for (size_t at = 0; at < 1'100; at += 3) {
     SimulatedDisk disk(5);
@@ -119,12 +119,12 @@ TEST(GroupLog, DamageAnywhereIsKnownAndTheTermIsKept) {
     const auto log = open_log(disk, &notes);
     ASSERT_TRUE(log.ok()) << "byte " << at << ": " << log.status();
     EXPECT_EQ((*log)->storage().start().hard_state.term, 9u) << "byte " << at;
-    if (last_index(**log) == 9) continue;  // behind the last batch
+    if (last_index(**log) == 9) continue;  // The corruption is after the last batch.
     ++lost;
-    // The last batch that can be read said that the entry before its own is committed.
+    // The last readable batch has the preceding entry as its commit index.
     EXPECT_EQ((*log)->lost_after(), std::max<raft::Index>(last_index(**log) - 1, 1));
     EXPECT_FALSE(notes.empty());
-    // A second start must know it too, although the log looks whole now.
+    // The loss must still be recorded after a second start, although the log is now valid.
     const auto again = open_log(disk);
     ASSERT_TRUE(again.ok());
     EXPECT_EQ((*again)->lost_after(), (*log)->lost_after());
@@ -132,7 +132,7 @@ TEST(GroupLog, DamageAnywhereIsKnownAndTheTermIsKept) {
   EXPECT_GT(lost, 100u);
 }
 
-TEST(GroupLog, ALossIsForgottenWhenTheEntriesAreBack) {
+TEST(RaftStorage, LossIsClearedOnlyByRepair) {
   SimulatedDisk disk(6);
   found(disk);
   {
@@ -145,7 +145,7 @@ TEST(GroupLog, ALossIsForgottenWhenTheEntriesAreBack) {
     auto log = open_log(disk);
     ASSERT_TRUE((*log)->lost_after().has_value());
     write(**log, entries(2, 20, 3));
-    EXPECT_TRUE((*open_log(disk))->lost_after().has_value()) << "a long log is no proof";
+    EXPECT_TRUE((*open_log(disk))->lost_after().has_value()) << "appending entries must not clear the loss";
   }
   {
     auto log = open_log(disk);
@@ -157,9 +157,9 @@ TEST(GroupLog, ALossIsForgottenWhenTheEntriesAreBack) {
   EXPECT_FALSE((*open_log(disk))->lost_after().has_value());
 }
 
-// Entries 5 to 9 of term 2 were replaced by a leader of term 3, and that batch is damaged: the log
-// looks as long as ever, but only what it knew to be committed is certain.
-TEST(GroupLog, EntriesThatTheDamageMayHaveReplacedAreNotTakenForGood) {
+// A leader of term 3 overwrote entries 5 to 9 of term 2, and that batch is corrupt. The old entries
+// reappear, so only those up to the commit index can be trusted.
+TEST(RaftStorage, UncommittedEntriesBeforeCorruptionCountAsLost) {
   SimulatedDisk disk(10);
   found(disk);
   size_t end = 0;
@@ -177,9 +177,9 @@ TEST(GroupLog, EntriesThatTheDamageMayHaveReplacedAreNotTakenForGood) {
   EXPECT_EQ((*log)->lost_after(), 4u);
 }
 
-// The same, and a snapshot of entry 6 of term 3 stands beside the log: entry 7 of term 2 never
-// followed it.
-TEST(GroupLog, EntriesThatMayNotFollowTheSnapshotAreCutAfterDamage) {
+// As above, but with a snapshot at entry 6 of term 3. Entry 7 of term 2 is stale and must not
+// follow that snapshot.
+TEST(RaftStorage, PossiblyStaleEntriesAfterSnapshotAreDiscarded) {
   SimulatedDisk disk(11);
   found(disk);
   size_t end = 0;
@@ -201,7 +201,7 @@ TEST(GroupLog, EntriesThatMayNotFollowTheSnapshotAreCutAfterDamage) {
   }
 }
 
-TEST(GroupLog, LogAndPromiseDamagedTogetherIsACleanRefusal) {
+TEST(RaftStorage, CorruptLogAndHardStateFileReturnDataLoss) {
   SimulatedDisk disk(7);
   found(disk);
   {
@@ -216,7 +216,7 @@ TEST(GroupLog, LogAndPromiseDamagedTogetherIsACleanRefusal) {
   EXPECT_NE(log.status().ToString().find("join again"), std::string::npos) << log.status();
 }
 
-TEST(GroupLog, OneDamagedPromiseIsMadeGoodFromTheOtherAndTheLog) {
+TEST(RaftStorage, RecoversFromOneCorruptHardStateFile) {
   for (const char* name : {"promise-0.bin", "promise-1.bin"}) {
     SimulatedDisk disk(8);
     found(disk);
@@ -232,8 +232,9 @@ TEST(GroupLog, OneDamagedPromiseIsMadeGoodFromTheOtherAndTheLog) {
   }
 }
 
-// The reserve lets a member vote and step down, and says that it should take nothing new.
-TEST(GroupLog, AFullDiskLeavesTheReserve) {
+// The reserve segment lets a member vote and step down on a full disk. on_reserve() signals that it
+// should accept no new orders.
+TEST(RaftStorage, FullDiskFallsBackToReserveSegment) {
   SimulatedDisk disk(9);
   found(disk);
   auto log = open_log(disk);

@@ -14,7 +14,7 @@ namespace {
 constexpr std::string_view kSnapshotMagic = "BKSNAP\r\n";
 constexpr size_t kHeaderSize = 8 + 4 + 8 + 8 + 8 + 8 + 8;
 constexpr size_t kKept = 2;
-// Written and synced piece by piece, so that the log's syncs need not wait for all of it.
+// Snapshots are synced in chunks of this size, so that WAL syncs do not wait for a whole snapshot.
 constexpr size_t kPieceSize = 1 << 20;
 
 std::string encode_header(const Snapshot& snapshot) {
@@ -78,7 +78,7 @@ absl::Status SnapshotStore::save(const Snapshot& snapshot) {
   const std::string temporary = name + ".tmp";
   const absl::Status written = write(temporary, snapshot);
   if (!written.ok()) {
-    // Best effort: a full disk should not stay full because of it. A start removes it, too.
+    // Best effort, to free the space on a full disk. Recovery also removes temporary files.
     (void)disk_.remove(temporary);
     return written;
   }

@@ -12,42 +12,45 @@
 
 namespace bookstore::order_executor {
 
-// The state after entry `index` of the log, which was of `term`.
+// The contents of a snapshot file: the state after the log entry with `index` and `term`.
 struct Snapshot {
   static constexpr uint32_t kVersion = 2;
 
   uint64_t index = 0;
   uint64_t term = 0;
-  std::string state;  // raft::encode(raft::Snapshot)
+  std::string state;  // Result of raft::encode(raft::Snapshot).
   uint32_t version = kVersion;
 };
 
-// The snapshots beside the log, one file each (all integers little-endian):
-//   file = magic[8], version u32, term u64, index u64, size u64, state sum u64, header sum u64,
-//          state[size]
-// Both sums are XXH3-64. The two newest are kept: the log reaches back to the older, so that a
-// damaged newest one costs nothing.
+// Stores snapshots next to the log, one per file, for RaftStorage. Integers are little-endian:
+//   file = magic[8], version u32, term u64, index u64, size u64, state checksum u64,
+//          header checksum u64, state[size]
+// Both checksums are XXH3-64. The two newest snapshots are retained, and the log reaches back to
+// the older one, so corruption of the newest loses no data. Holds no state other than `disk`, which
+// must outlive it.
 class SnapshotStore {
  public:
   explicit SnapshotStore(Disk& disk) : disk_(disk) {}
 
   struct Loaded {
-    std::optional<Snapshot> newest;    // of those that can be read
-    std::vector<std::string> damaged;  // newer files that cannot
-    std::vector<uint64_t> indexes;     // of the files that are there and not damaged, ascending
+    std::optional<Snapshot> newest;  // The newest readable snapshot.
+    std::vector<std::string> damaged;  // Names of newer files that are corrupt.
+    std::vector<uint64_t> indexes;  // Indexes of the remaining files, ascending.
   };
-  // FailedPrecondition for a snapshot of any other version than kVersion.
+  // Loads the newest readable snapshot. Returns FailedPrecondition if it has a version other than
+  // kVersion.
   absl::StatusOr<Loaded> load();
-  // Renames files that load() called damaged, so that nobody counts on them again.
+  // Appends `.damaged` to the names of the files in `damaged`, so that they are not loaded again.
   absl::Status set_aside(const std::vector<std::string>& damaged);
 
-  // Durable under its name, or not there at all, when this returns or the process dies.
+  // Writes `snapshot` atomically: after a crash the file is either complete or absent. It is
+  // durable when this returns OK.
   absl::Status save(const Snapshot& snapshot);
-  // Of all files, ascending.
+  // Returns the indexes of all snapshot files in ascending order.
   absl::StatusOr<std::vector<uint64_t>> indexes();
-  // Empty: damaged.
+  // Reads one snapshot. Returns nullopt if the file is corrupt.
   absl::StatusOr<std::optional<Snapshot>> read(uint64_t index);
-  // Removes all but the two newest snapshots and then `segments`, oldest first.
+  // Removes all but the two newest snapshots, and then the WAL `segments` in the given order.
   absl::Status prune(const std::vector<std::string>& segments);
 
  private:
@@ -56,6 +59,7 @@ class SnapshotStore {
   Disk& disk_;
 };
 
+// Convert between an index and its file name. snapshot_index() returns nullopt for other names.
 std::string snapshot_name(uint64_t index);
 std::optional<uint64_t> snapshot_index(std::string_view name);
 

@@ -1,4 +1,4 @@
-// Snapshots: what they hold, where a crash may come, and what damage costs.
+// Tests snapshot encoding, crash safety and recovery from corrupt snapshots.
 #include <gtest/gtest.h>
 
 #include <chrono>
@@ -17,7 +17,7 @@ namespace {
 
 constexpr base::WallMs kTakenAt = 1'790'000'000'000;
 
-// Entries that take orders through all their states, and some that are refused.
+// Generates random commands that take orders through all states. Some are illegal.
 class Entries {
  public:
   explicit Entries(uint64_t seed) : random_(seed) {}
@@ -69,7 +69,7 @@ OrderMachine machine_after(uint64_t seed, uint64_t count) {
   return machine;
 }
 
-TEST(MachineSnapshot, RestoredItIsTheSameAndStaysTheSame) {
+TEST(StateMachineSnapshot, RestoredStateMatchesOriginalAfterFurtherEntries) {
   for (uint64_t seed = 0; seed < 60; ++seed) {
     Entries entries(seed);
     OrderMachine machine;
@@ -80,7 +80,7 @@ TEST(MachineSnapshot, RestoredItIsTheSameAndStaysTheSame) {
     ASSERT_TRUE(restored.has_value()) << seed;
     EXPECT_EQ(restored->encode(), machine.encode());
     EXPECT_EQ(restored->state_hash(), machine.state_hash());
-    // What is not in the bytes but derived from them shows in what happens next.
+    // Apply more entries to check the derived state that is not in the encoding.
     for (uint64_t index = 61; index <= 300; ++index) {
       const Entry entry{entries.time(), entries.next()};
       const Applied applied = machine.apply(index, entry);
@@ -92,7 +92,7 @@ TEST(MachineSnapshot, RestoredItIsTheSameAndStaysTheSame) {
   }
 }
 
-TEST(MachineSnapshot, CutOrChangedBytesAreRefusedOrAreAnotherState) {
+TEST(StateMachineSnapshot, CorruptInputIsRejectedOrRoundTrips) {
   base::SeededRandom random(1);
   uint64_t seed = 0;
   while (machine_after(seed, 120).finished_kept() < 2) ASSERT_LT(++seed, 1'000u);
@@ -106,7 +106,7 @@ TEST(MachineSnapshot, CutOrChangedBytesAreRefusedOrAreAnotherState) {
   for (int round = 0; round < 5'000; ++round) {
     std::string changed = bytes;
     changed[random.below(changed.size())] = static_cast<char>(random.next());
-    // Decoding never invents: what it accepts is what it would have written.
+    // Any input that decode() accepts must re-encode to the same bytes.
     const auto decoded = OrderMachine::decode(changed);
     if (decoded) {
       EXPECT_EQ(decoded->encode(), changed);
@@ -114,7 +114,7 @@ TEST(MachineSnapshot, CutOrChangedBytesAreRefusedOrAreAnotherState) {
   }
 }
 
-// The machine alone, without who executes its orders.
+// Adapts OrderStateMachine to RaftDriver, without a coordinator.
 class Queue final : public StateMachine {
  public:
   void apply(raft::Index index, std::string_view entry) override {
@@ -129,8 +129,8 @@ class Queue final : public StateMachine {
   OrderMachine machine;
 };
 
-// The only member of its group, whose every entry is also kept here, so that its state can be
-// known.
+// A single-member cluster that also records every proposed entry, so that the expected state can be
+// computed after a restart.
 class Life {
  public:
   explicit Life(SimulatedDisk& disk) : disk_(disk) {}
@@ -138,7 +138,7 @@ class Life {
   absl::Status start() {
     Member::Config config;
     config.raft.id = 1;
-    config.log.segment_size = 1'024;  // rolls often
+    config.log.segment_size = 1'024;  // Small, so that segments roll often.
     config.snapshot_every = 12;
     notes_.clear();
     queue_ = std::make_unique<Queue>();
@@ -148,7 +148,7 @@ class Life {
     write();
     return member_->health();
   }
-  // False when the power went.
+  // Commits two entries. Returns false if the disk crashed.
   bool commit(Entries& entries) {
     std::vector<std::string> batch;
     raft::Index index = member_->node().core().log().last_index();
@@ -163,7 +163,8 @@ class Life {
     acknowledged_ = index;
     return member_->health().ok() && snapshot();
   }
-  // What was acknowledged is there, and of a batch that was not all or nothing.
+  // Checks that all acknowledged entries were recovered, followed by at most a prefix of the
+  // unacknowledged ones.
   void check_start() {
     OrderMachine expected;
     for (auto entry = proposed_.begin(); entry != proposed_.end(); ++entry) {
@@ -221,7 +222,7 @@ std::vector<std::string> names(SimulatedDisk& disk, std::string_view what) {
   return found;
 }
 
-TEST(Snapshot, TheLogIsTruncatedAndAStartHasTheSameState) {
+TEST(Snapshot, LogIsCompactedAndRestartRestoresState) {
   SimulatedDisk disk(1);
   Life life(disk);
   ASSERT_TRUE(life.start().ok());
@@ -236,12 +237,12 @@ TEST(Snapshot, TheLogIsTruncatedAndAStartHasTheSameState) {
   ASSERT_TRUE(life.start().ok());
   life.check_start();
   EXPECT_TRUE(life.notes().empty());
-  EXPECT_EQ(life.term(), 2u) << "the term outlives the segments that began with it";
+  EXPECT_EQ(life.term(), 2u) << "the term must survive the removal of old segments";
 }
 
-// The crash comes at every operation on the disk, of the log, of a snapshot, of a removal, of the
-// next start.
-TEST(Snapshot, WhereverThePowerGoesNothingIsLost) {
+// Injects a crash at every disk operation: log writes, snapshot writes, removals and the following
+// recovery.
+TEST(Snapshot, PowerLossAtAnyPointLosesNoAcknowledgedEntry) {
   int snapshots = 0;
   size_t removed = 0;
   for (uint64_t seed = 0; seed < 4; ++seed) {
@@ -260,7 +261,7 @@ TEST(Snapshot, WhereverThePowerGoesNothingIsLost) {
       ASSERT_EQ(crashed, disk.died()) << "crash at " << crash_at;
       if (!crashed) break;
       disk.power_loss();
-      disk.die_after(crash_at % 23);  // and once more while the log is read or soon after
+      disk.die_after(crash_at % 23);  // Crash again during or soon after recovery.
       if (life.start().ok()) {
         life.check_start();
         while (life.commit(entries)) {
@@ -300,7 +301,7 @@ class DamagedSnapshot : public testing::Test {
   std::vector<std::string> files_;
 };
 
-TEST_F(DamagedSnapshot, TheOneBeforeAndTheLogHaveTheSame) {
+TEST_F(DamagedSnapshot, RecoversFromPreviousSnapshotAndLog) {
   base::SeededRandom random(1);
   damage(files_[1], random);
   ASSERT_TRUE(life_.start().ok());
@@ -308,7 +309,7 @@ TEST_F(DamagedSnapshot, TheOneBeforeAndTheLogHaveTheSame) {
   ASSERT_EQ(life_.notes().size(), 1u);
   EXPECT_NE(life_.notes()[0].find(files_[1]), std::string::npos);
   EXPECT_EQ(names(disk_, ".damaged").size(), 1u);
-  // It goes on as if the damaged one had never been.
+  // Later snapshots and restarts must be unaffected by the corrupt file.
   Entries entries(8);
   for (int i = 0; i < 60; ++i) ASSERT_TRUE(life_.commit(entries));
   disk_.power_loss();
@@ -317,10 +318,10 @@ TEST_F(DamagedSnapshot, TheOneBeforeAndTheLogHaveTheSame) {
   EXPECT_TRUE(life_.notes().empty());
 }
 
-TEST_F(DamagedSnapshot, WhereTheLogDoesNotReachBackTheStartIsRefusedAndNothingTouched) {
+TEST_F(DamagedSnapshot, StartFailsWithoutChangingFilesIfAllSnapshotsAreCorrupt) {
   base::SeededRandom random(2);
   for (const std::string& name : files_) damage(name, random);
-  // All but the log's reserve, which holds nothing and is made anew.
+  // Ignore the reserve segment, which holds no data and is recreated at each start.
   const auto files = [this] {
     std::vector<std::string> all = disk_.list().value();
     std::erase(all, Wal::kReserveName);
@@ -329,36 +330,36 @@ TEST_F(DamagedSnapshot, WhereTheLogDoesNotReachBackTheStartIsRefusedAndNothingTo
   const auto before = files();
   const absl::Status started = life_.start();
   EXPECT_EQ(started.code(), absl::StatusCode::kDataLoss);
-  EXPECT_NE(started.message().find("no snapshot that can be read"), std::string::npos) << started;
+  EXPECT_NE(started.message().find("no readable snapshot"), std::string::npos) << started;
   EXPECT_EQ(files(), before);
-  EXPECT_EQ(life_.start().code(), absl::StatusCode::kDataLoss) << "and again";
+  EXPECT_EQ(life_.start().code(), absl::StatusCode::kDataLoss) << "second start";
 }
 
-TEST_F(DamagedSnapshot, AnOlderSnapshotThatTheLogDoesNotReachIsNoHelp) {
+TEST_F(DamagedSnapshot, StartFailsIfLogDoesNotReachOlderSnapshot) {
   ASSERT_TRUE(disk_.remove(names(disk_, "wal-")[0]).ok());
   base::SeededRandom random(3);
   damage(files_[1], random);
   EXPECT_EQ(life_.start().code(), absl::StatusCode::kDataLoss);
 }
 
-TEST_F(DamagedSnapshot, ASnapshotWithoutItsLogIsRefused) {
+TEST_F(DamagedSnapshot, StartFailsIfLogIsMissing) {
   for (const std::string& name : names(disk_, "wal-")) ASSERT_TRUE(disk_.remove(name).ok());
   EXPECT_EQ(life_.start().code(), absl::StatusCode::kDataLoss);
 }
 
-TEST(Snapshot, OneThatCannotBeWrittenCostsNothingButItself) {
+TEST(Snapshot, FailedSaveLeavesNoFileAndCanBeRetried) {
   SimulatedDisk disk(5);
   SnapshotStore snapshots(disk);
   disk.set_full(true);
   EXPECT_FALSE(snapshots.save({7, 1, "state"}).ok());
-  EXPECT_TRUE(names(disk, "snapshot-").empty()) << "what was begun is removed";
+  EXPECT_TRUE(names(disk, "snapshot-").empty()) << "the temporary file must be removed";
   disk.set_full(false);
   EXPECT_TRUE(snapshots.save({7, 1, "state"}).ok());
 }
 
-// Not a benchmark: it prints what a snapshot of a full queue costs, and fails only when that is
-// out of all proportion.
-TEST(Snapshot, AFullQueueIsEncodedBetweenTwoTurns) {
+// Prints the size and encoding time of a snapshot with a full queue. The limits are loose and catch
+// only gross regressions.
+TEST(Snapshot, FullQueueEncodesWithinSizeAndTimeLimits) {
   OrderMachine machine;
   for (uint64_t index = 1; index <= 100'000; ++index) {
     Submit submit{{absl::StrCat("ord_0000000000000000000", 1'000'000 + index)},

@@ -10,7 +10,8 @@ namespace bookstore::order_executor {
 namespace {
 
 constexpr size_t kHardStateSize = 3 * 8;
-// Each fails once in 256 times or less, and only where a batch's last byte lies alone.
+// A retry fails with probability 1/256 or less, and only if the batch's last byte is alone in its
+// tear unit.
 constexpr uint32_t kEncodeAttemptsMax = 256;
 
 std::string encode_hard_state(const HardState& state) {
@@ -65,8 +66,8 @@ absl::Status Wal::append(const Batch& batch) {
                     last);
     last = entry.index;
   }
-  // What a full disk still has room for is the space that was reserved: a batch must not outgrow
-  // it.
+  // Roll early if the batch would exceed the preallocated segment, because a full disk can only
+  // write to preallocated space.
   const uint64_t size = kBatchHeaderSize + body_size(batch) + kTrailerSize;
   const bool begun = offset_ > kSegmentHeaderSize + kBatchHeaderSize + kHardStateSize + 100;
   if (options_.keep_reserve && begun && offset_ + size > options_.segment_size) {
@@ -90,10 +91,10 @@ std::string Wal::encode_batch(const Batch& batch) {
   const uint64_t index_before = last_index_;
   std::string out;
   out.reserve(kBatchHeaderSize + size + kTrailerSize);
-  // How many units are zeros is known when all is encoded, and is itself in the header, which is in
-  // every sum. Mostly the first attempt is right. Where a sum's last byte lies alone in a unit and
-  // is zero by chance, the next one has another sum: a number that was merely large enough would
-  // hide the loss of that byte.
+  // The header contains the number of all-zero units, which is known only after encoding, and every
+  // checksum depends on the header. So encode until the count is consistent, usually once. If a
+  // checksum's last byte is alone in a unit and happens to be zero, the next attempt yields
+  // different checksums. The count must be exact: an upper bound would hide the loss of that byte.
   uint32_t zeros = 0;
   for (uint32_t attempt = 0; attempt < kEncodeAttemptsMax; ++attempt) {
     out.clear();
@@ -107,7 +108,7 @@ std::string Wal::encode_batch(const Batch& batch) {
     if (counted == zeros) return out;
     zeros = counted;
   }
-  BOOKSTORE_CHECK(false, "no sum for a batch of ", size, " bytes at ", offset_);
+  BOOKSTORE_CHECK(false, "no consistent encoding for a batch of ", size, " bytes at ", offset_);
 }
 
 void Wal::append_body(const Batch& batch, std::string& out) {
@@ -136,11 +137,11 @@ absl::Status Wal::write_batch(const std::string& batch) {
   synced_index_ = last_index_;
   offset_ += batch.size();
   counters_.bytes += batch.size();
-  // Rolling after the batch and not before the next keeps the rule simple: a segment that exists
-  // proves that everything in the segments before it is durable.
+  // Roll after a batch, so that the existence of a segment proves that all earlier segments are
+  // durable.
   if (offset_ < options_.segment_size) return absl::OkStatus();
   const absl::Status rolled = roll();
-  // The batch itself is durable and may be acknowledged; only what comes later is refused.
+  // This batch is durable and may be acknowledged. Only later appends fail.
   if (!rolled.ok()) health_ = base::annotate(rolled, "the order log cannot start a new segment");
   return absl::OkStatus();
 }
@@ -151,7 +152,7 @@ absl::StatusOr<std::unique_ptr<DiskFile>> Wal::new_segment(const std::string& te
   if (ready.ok()) ready = (*file)->preallocate(options_.segment_size);
   if (ready.ok()) return file;
   if (!absl::IsResourceExhausted(ready) || !has_reserve_) return ready;
-  // What was reserved has never been written: it reads as zeros, like any new segment.
+  // The spare segment has never been written, so it reads as zeros like any new segment.
   has_reserve_ = false;
   BOOKSTORE_RETURN_IF_ERROR(disk_.rename(kReserveName, temporary));
   return disk_.open(temporary);
@@ -189,7 +190,7 @@ void Wal::restore_reserve() {
     return disk_.sync_directory();
   };
   has_reserve_ = reserve().ok();
-  if (!has_reserve_) (void)disk_.remove(kReserveName);  // a part of it helps nobody
+  if (!has_reserve_) (void)disk_.remove(kReserveName);  // Free a partial allocation.
 }
 
 std::vector<std::string> Wal::segments_up_to(uint64_t index) const {

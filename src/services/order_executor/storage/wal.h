@@ -25,59 +25,61 @@ struct LogEntry {
   friend bool operator==(const LogEntry&, const LogEntry&) = default;
 };
 
-// What a member of a cluster must never forget. Kept in one record, so never half of it.
+// Term, vote and commit index. Stored in a single record, so it is updated atomically.
 using raft::HardState;
 
-// The write-ahead log of the order executor (docs/protocol.md L1, L2): a chain of checksummed
-// records in preallocated segments. append() returns after one sync of the whole batch. One thread.
+// The order executor's write-ahead log (docs/protocol.md L1, L2): a chain of checksummed records in
+// preallocated segments. append() syncs once per batch. See wal_format.h for the encoding.
 //
-// Recovery decides by what can have been acknowledged. A last batch that never reached the disk
-// whole was not: its trailer's place holds zeros or end of file, or a sector of it holds zeros that
-// were not written. It is cut. Everything else that cannot be read may have been acknowledged:
-//   - alone, there is nobody to ask. Damage in front of anything that was written later is a hole:
-//     open() refuses. Any other doubtful last batch is cut, but a copy stays beside the log and a
-//     note says so.
-//   - a member of a group says from where on it may have lost entries before anything is touched
-//     (Options::on_loss), goes on before the damage, and keeps a copy of the rest. What was damaged
-//     may have replaced entries before it, so certain are only those that the log knew to be
-//     committed and those in the snapshot. Its peers have the rest; until it has them again it must
-//     not vote.
+// Recovery depends on whether unreadable data can have been acknowledged. A torn last batch cannot,
+// and is truncated. A batch is torn if its trailer is all zeros or beyond the end of the file, or
+// if it has more all-zero units than its header states. Any other unreadable data may have been
+// acknowledged:
+//   - A single member has no peer to repair from. If valid data follows the corruption, open()
+//     fails. Otherwise it truncates the last batch, keeps a copy next to the log and adds a note.
+//   - A member with peers first records the possible loss (Options::on_loss), then truncates the
+//     log at the corruption and keeps a copy of the remainder. The corrupt records may have
+//     overwritten earlier entries, so only entries up to the recovered commit index or the snapshot
+//     are trusted. The member must not vote until its peers have repaired its log.
+//
+// Not thread-safe.
 class Wal {
  public:
   struct Options {
     uint64_t segment_size = 16 << 20;
-    // A snapshot holds the entries up to here: they are not replayed, and the log may begin behind
-    // them, but must reach them.
+    // The last entry covered by the snapshot. Entries up to it are not replayed. The log must start
+    // at or before this position and extend at least to it.
     uint64_t snapshot_index = 0;
     uint64_t snapshot_term = 0;
-    // A member of a group: makes durable elsewhere that what it acknowledged after this entry may
-    // be lost. Not set: alone.
+    // Durably records, outside the WAL, that acknowledged entries after `after` may be lost. If
+    // unset, the single-member recovery rules apply.
     std::function<absl::Status(uint64_t after)> on_loss = {};
-    // Nothing was ever written behind the snapshot, so there may be no log yet.
+    // True if nothing was ever written after the snapshot, so the log may not exist yet.
     bool is_new = false;
-    // Space for one more segment is kept aside (kReserveName), so that a full disk leaves time to
-    // hand over and to make room.
+    // Preallocates one spare segment (kReserveName), so that a full disk leaves time to transfer
+    // leadership and free space.
     bool keep_reserve = false;
   };
   struct Recovered {
     HardState hard_state;
     uint64_t last_index = 0;
-    uint64_t last_term = 0;  // of the last entry
-    // Copies of doubtful batches beside the log, made now or at an earlier start. Each may have
-    // held a term that was acted on.
+    uint64_t last_term = 0;  // Term of the last entry.
+    // Number of copies of truncated batches that may have been acknowledged, from this or an
+    // earlier recovery. Each may contain a term that was already used.
     uint64_t doubtful_copies = 0;
-    std::vector<std::string> notes;  // one sentence for each thing an operator should know
+    std::vector<std::string> notes;  // Messages for the operator.
   };
   using Replay = std::function<void(const LogEntry&)>;
 
   static constexpr char kReserveName[] = "wal-reserve";
 
-  // `replay` gets every durable entry after the snapshot; an entry at or before the last one
-  // replaces that and all after it. DataLoss when the log cannot be used (see above).
+  // Recovers the log in `disk`, which must outlive it. Calls `replay` for every durable entry after
+  // the snapshot. An entry with an index that was already replayed overwrites that entry and all
+  // later ones. Returns DataLoss if the log is unusable; see the class comment.
   static absl::StatusOr<std::unique_ptr<Wal>> open(Disk& disk, Options options,
                                                    const Replay& replay, Recovered& recovered);
 
-  // Where an entry lies in memory; the payload must outlive the call.
+  // A non-owning entry. The payload must remain valid until append() returns.
   struct EntryView {
     uint64_t term = 0;
     uint64_t index = 0;
@@ -86,29 +88,30 @@ class Wal {
   };
   struct Batch {
     std::optional<HardState> hard_state;
-    // A snapshot of this entry is durable and replaces the log.
+    // If set, a durable snapshot at this entry replaces the whole log.
     std::optional<raft::EntryId> restart;
-    // Each leaves no gap to what is before it; one at or before the last entry replaces the rest.
+    // Must leave no index gaps. An entry with an existing index overwrites the log from there.
     std::span<const EntryView> entries;
   };
-  // When this returns OK all of it is durable. The first failure poisons the log: nothing is
-  // accepted any more until the process restarts, because what a failed write or sync left on the
-  // disk is unknown.
+  // Appends `batch`, which is durable when this returns OK. After the first failure, every call
+  // fails until the process restarts, because the contents of the disk are unknown after a failed
+  // write or sync.
   absl::Status append(const Batch& batch);
   absl::Status append(const std::optional<HardState>& hard_state,
                       const std::vector<LogEntry>& entries);
 
-  // The segments that hold nothing after entry `index`, oldest first. Who removes their files (in
-  // this order) says so with forget(); a start that finds some of them again skips what they hold.
+  // Returns the names of the segments that have no entries after `index`, oldest first. The caller
+  // removes the files in this order and then calls forget_segments(). If a crash leaves some of
+  // them behind, recovery skips their entries.
   std::vector<std::string> segments_up_to(uint64_t index) const;
   void forget(const std::vector<std::string>& segments);
 
   uint64_t last_index() const { return last_index_; }
-  // OK, or the failure that poisoned the log.
+  // Returns OK, or the error that stopped the log.
   const absl::Status& health() const { return health_; }
-  // The disk is full and the log lives on its reserve: nothing new should be accepted.
+  // Returns true if the disk is too full for a spare segment. The caller should reject new orders.
   bool on_reserve() const { return options_.keep_reserve && !has_reserve_; }
-  // Tries to set the reserve aside again; quiet when there is no room.
+  // Tries to allocate the spare segment if it is missing. Ignores errors.
   void restore_reserve();
 
   struct Counters {
@@ -118,13 +121,12 @@ class Wal {
 
  private:
   friend class WalRecovery;
-  friend class WalDamage;
   Wal(Disk& disk, Options options) : disk_(disk), options_(std::move(options)) {}
 
-  // For `offset_` of the current segment.
+  // Encodes `batch` for writing at offset_, and advances the checksum chain and the last entry.
   std::string encode_batch(const Batch& batch);
   absl::Status write_batch(const std::string& batch);
-  // Starts the next segment. Everything before it is durable then.
+  // Starts the next segment. All earlier segments are durable at that point.
   absl::Status roll();
   absl::StatusOr<std::unique_ptr<DiskFile>> new_segment(const std::string& temporary);
   void append_body(const Batch& batch, std::string& out);
@@ -132,14 +134,14 @@ class Wal {
   Disk& disk_;
   const Options options_;
   std::unique_ptr<DiskFile> file_;
-  uint64_t segment_ = 0;  // number of file_
-  // By number: the last entry before the segment. The last one is file_.
+  uint64_t segment_ = 0;  // Segment number of file_.
+  // Maps each segment number to the last entry index before that segment. The last one is file_.
   std::map<uint64_t, uint64_t> segments_;
-  uint64_t offset_ = 0;  // where the next batch goes in file_
-  uint64_t chain_ = 0;   // sum of the last record
+  uint64_t offset_ = 0;  // Offset of the next batch in file_.
+  uint64_t chain_ = 0;  // Checksum of the last record.
   uint64_t last_index_ = 0;
   uint64_t last_term_ = 0;
-  uint64_t synced_index_ = 0;  // of the log as it was last synced
+  uint64_t synced_index_ = 0;  // last_index_ at the last sync.
   HardState hard_state_;
   bool has_reserve_ = false;
   absl::Status health_;

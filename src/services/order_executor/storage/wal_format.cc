@@ -12,7 +12,7 @@ namespace {
 constexpr std::string_view kWalMagic = "BKWAL\r\n\x01";
 constexpr uint32_t kWalVersion = 1;
 constexpr size_t kSumOffset = kRecordHeaderSize - 8;
-constexpr int kAttemptShift = 24;  // of the batch header, in the number of its units of zeros
+constexpr int kAttemptShift = 24;  // `attempt` occupies the top 8 bits of the `zero_units` field.
 
 bool known_type(uint8_t type) {
   switch (static_cast<RecordType>(type)) {

@@ -8,22 +8,23 @@
 
 namespace bookstore::order_executor {
 
-// The bytes of a log segment (all integers little-endian):
-//   segment = segment header, then batches back to back, then zeros or end of file
+// The on-disk format of a WAL segment. Integers are little-endian.
+//   segment = segment header, consecutive batches, then zeros or end of file
 //   batch   = batch header record, body records, trailer record
-//   body    = hard state, restart and entries, in the order in which they take effect: an entry
-//             at or before the last one replaces that and all after it; a restart replaces the
-//             whole log by a snapshot that was durable before (its term and index)
-//   record  = length u32, type u8, term u64, index u64, sum u64, payload[length]
-// `sum` is XXH3-64 of the first four fields and the payload, seeded with the sum of the record
-// before it: that chains the log. The segment header and every batch header also name the sum
-// before them, so that each can be recognised by itself, also behind damage.
+//   body    = hard state, restart and entry records, in the order in which they take effect
+//   record  = length u32, type u8, term u64, index u64, checksum u64, payload[length]
+// An entry with an existing index overwrites that entry and all later ones. A restart record
+// replaces the whole log by the already durable snapshot with its term and index.
+//
+// The checksum is XXH3-64 of the first four fields and the payload, seeded with the previous
+// record's checksum, which chains the records. Segment and batch headers also store the previous
+// checksum, so they can be validated independently, even after a corrupt region.
 
 enum class RecordType : uint8_t {
   kBatchHeader = 0xB1,
   kEntry = 0xE1,
-  kConfChange = 0xE2,    // entries that change the group's configuration
-  kConfChangeV2 = 0xE3,  // (raft/log/entry.h)
+  kConfChange = 0xE2,  // Raft configuration changes; see raft/log/entry.h.
+  kConfChangeV2 = 0xE3,
   kRestart = 0x51,
   kHardState = 0xA1,
   kTrailer = 0x71,
@@ -42,47 +43,54 @@ inline constexpr uint64_t kPayloadMax = 16 << 20;
 
 struct SegmentHeader {
   uint64_t number = 0;
-  uint64_t last_index = 0;  // of the segments before
+  uint64_t last_index = 0;  // Last entry of the preceding segments.
   uint64_t last_term = 0;
-  uint64_t chain = 0;  // sum of the last record before
+  uint64_t chain = 0;  // Checksum of the preceding record.
 };
 
-// What a batch promises about itself and about what was durable before it was written.
+// Describes a batch and the durable log before it.
 struct BatchHeader {
   uint64_t last_synced_index = 0;
-  uint32_t body_size = 0;  // of the records between this one and the trailer
-  // So many units (kTearUnit) of the batch hold nothing but zeros. The place was zeros before: with
-  // more of them some of the batch never reached the disk, so it was never acknowledged.
-  uint32_t zero_units = 0;  // below 2^24
-  uint32_t attempt = 0;     // of the encoder, which gives each other sums; below 2^8
-  uint64_t chain = 0;       // sum of the record before
+  uint32_t body_size = 0;  // Bytes between the batch header and the trailer.
+  // Number of all-zero units (kTearUnit) in the batch; below 2^24. Segments start zero-filled, so
+  // finding more proves that part of the batch never reached the disk and that it was never
+  // acknowledged.
+  uint32_t zero_units = 0;
+  uint32_t attempt = 0;  // Encoding attempt, which varies the checksums; below 2^8.
+  uint64_t chain = 0;  // Checksum of the preceding record.
 };
 
+// Convert between a segment number and its file name. segment_number() returns nullopt for other
+// names.
 std::string segment_name(uint64_t number);
 std::optional<uint64_t> segment_number(std::string_view name);
 
 std::string encode_segment_header(const SegmentHeader& header);
 std::optional<SegmentHeader> decode_segment_header(std::string_view bytes);
 
-// Appends one record to `out`; returns its sum, the next record's chain.
+// Appends `record` to `out`. Returns its checksum, which is the `chain` of the next record.
 uint64_t append_record(const Record& record, uint64_t chain, std::string& out);
 
-// The record at the start of `bytes` if it is whole and its sum follows `chain`.
+// A decoded record. Its payload points into the input.
 struct ReadRecord {
   Record record;
   uint64_t sum = 0;
-  size_t size = 0;  // header and payload
+  size_t size = 0;  // Bytes of header and payload.
 };
+// Decodes the record at the start of `bytes`. Returns nullopt if it is incomplete or if its
+// checksum, seeded with `chain`, does not match.
 std::optional<ReadRecord> read_record(std::string_view bytes, uint64_t chain);
 
 std::string encode_batch_header(const BatchHeader& header);
 std::optional<BatchHeader> decode_batch_header(std::string_view payload);
-// A batch header that proves itself by the chain it names, at the start of `bytes`.
+// A decoded batch header record.
 struct ReadBatchHeader {
   BatchHeader header;
   uint64_t sum = 0;
   size_t size = 0;
 };
+// Decodes the batch header at the start of `bytes` and validates it against the chain value that it
+// stores. Returns nullopt if it is invalid.
 std::optional<ReadBatchHeader> read_batch_header(std::string_view bytes);
 
 inline constexpr size_t kBatchHeaderSize = kRecordHeaderSize + 8 + 8 + 8;
@@ -90,9 +98,11 @@ inline constexpr size_t kTrailerSize = kRecordHeaderSize;
 
 bool all_zeros(std::string_view bytes);
 
-// No disk tears finer: what never arrived shows as whole units of zeros.
+// The assumed granularity of torn writes, in bytes. Data that never reached the disk reads as whole
+// units of zeros.
 inline constexpr size_t kTearUnit = 64;
-// The units of the segment whose part in `bytes`, which lie at `offset`, holds nothing but zeros.
+// Counts the tear units whose part of `bytes` is all zeros. `offset` is the position of `bytes` in
+// the segment.
 uint32_t zero_units(uint64_t offset, std::string_view bytes);
 
 bool is_entry(RecordType type);

@@ -1,5 +1,4 @@
-// How a log is read at the start; the rules are in wal.h, what is done about damage in
-// wal_repair.cc.
+// Reads and replays the log at startup. The rules are in wal.h; wal_repair.cc handles corruption.
 #include "order_executor/storage/wal_recovery.h"
 
 #include <algorithm>
@@ -53,8 +52,8 @@ absl::StatusOr<std::vector<uint64_t>> WalRecovery::segments() {
     } else if (name.find(kWalCopyInfix) != std::string::npos) {
       ++recovered_.doubtful_copies;
     } else if (ends_with(name, ".tmp") || name == Wal::kReserveName) {
-      // A roll that a crash stopped before its rename: nothing was ever written behind it. And a
-      // reserve may not be whole.
+      // A temporary file is left by a crash before its rename and holds no acknowledged data. The
+      // spare segment may be incomplete and is allocated again.
       BOOKSTORE_RETURN_IF_ERROR(disk_.remove(name));
     }
   }
@@ -68,12 +67,12 @@ absl::Status WalRecovery::read_segments(const std::vector<uint64_t>& numbers) {
     if (numbers[i] != numbers[0] + i) {
       if (alone()) {
         return absl::DataLossError(
-            absl::StrCat("the order log has lost its segment ", segment_name(numbers[0] + i),
-                         "; restore the directory from a copy, accepted orders are missing"));
+            absl::StrCat("the order log is missing its segment ", segment_name(numbers[0] + i),
+                         ", so accepted orders are lost; restore the directory from a backup"));
       }
       damage = WalBreak{numbers[i - 1], wal_.offset_};
     } else {
-      // The disk reads the next one while this one is replayed.
+      // Prefetch the next segment while this one is replayed.
       if (i + 1 < numbers.size()) disk_.will_read(segment_name(numbers[i + 1]));
       BOOKSTORE_ASSIGN_OR_RETURN(damage, read_segment(numbers[i], i == 0, i + 1 == numbers.size()));
     }
@@ -93,7 +92,8 @@ absl::Status WalRecovery::open_segment(uint64_t number) {
   return absl::OkStatus();
 }
 
-// The first segment that is there says where the log begins.
+// Initialises the log position from the oldest segment. Returns false if there is a gap between the
+// snapshot and that segment.
 bool WalRecovery::begin(const SegmentHeader& header) {
   if (header.last_index > snapshot_index()) return false;
   wal_.chain_ = header.chain;
@@ -108,7 +108,8 @@ absl::StatusOr<std::optional<WalBreak>> WalRecovery::read_segment(uint64_t numbe
   const uint64_t before_end = wal_.offset_;
   BOOKSTORE_RETURN_IF_ERROR(open_segment(number));
   const auto header = decode_segment_header(bytes_);
-  // The header was durable before the segment got its name, so this is damage.
+  // The header is synced before the segment is renamed into place, so an invalid one is corruption
+  // and not a torn write.
   const bool readable = header && header->number == number;
   if (first) {
     if (readable && !begin(*header)) {
@@ -121,7 +122,7 @@ absl::StatusOr<std::optional<WalBreak>> WalRecovery::read_segment(uint64_t numbe
     return absl::DataLossError(
         absl::StrCat("the order log ends at entry ", wal_.last_index_, " before segment ", name_,
                      ", which begins after entry ", header->last_index,
-                     "; restore the directory from a copy, accepted orders are missing"));
+                     ", so accepted orders are lost; restore the directory from a backup"));
   }
   wal_.segment_ = number;
   wal_.segments_[number] = header->last_index;
@@ -142,7 +143,7 @@ std::string_view WalRecovery::rest(size_t position) const {
   return std::string_view(bytes_).substr(std::min(position, bytes_.size()));
 }
 
-// The size of the whole and valid batch at `position`, whose entries are then replayed; or 0.
+// Replays the batch at `position` and returns its size in bytes, or 0 if it is not valid.
 size_t WalRecovery::read_batch(size_t position) {
   const std::string_view bytes = rest(position);
   const auto header = read_batch_header(bytes);
@@ -173,12 +174,13 @@ std::optional<uint64_t> read_batch_body(std::string_view body, uint64_t chain,
   return chain;
 }
 
-// False for records that append() cannot have written.
+// Replays the records of one batch. Returns false, without replaying any, if they are inconsistent
+// with the log or the snapshot.
 bool WalRecovery::take(const std::vector<Record>& records) {
   uint64_t last = wal_.last_index_;
   for (const Record& record : records) {
     if (record.type == RecordType::kRestart) {
-      // Its snapshot cannot be read any more, and what follows needs it.
+      // The records that follow depend on a snapshot that is no longer readable.
       if (record.index > snapshot_index()) return false;
       last = record.index;
     }
@@ -204,8 +206,8 @@ bool WalRecovery::take(const std::vector<Record>& records) {
   return true;
 }
 
-// A batch that proves itself behind `position` was begun only after everything before it had
-// been synced.
+// Returns true if there is a valid batch header after `position`. A batch is written only after all
+// earlier ones were synced, so the data at `position` was durable.
 bool WalRecovery::written_later(size_t position) const {
   for (size_t at = position + 1; at + kBatchHeaderSize <= bytes_.size(); ++at) {
     if (read_batch_header(rest(at))) return true;
@@ -213,13 +215,13 @@ bool WalRecovery::written_later(size_t position) const {
   return false;
 }
 
-// True when the batch at `position` was certainly not finished: its trailer has not arrived, or
-// zeros stand where it had other bytes.
+// Returns true if the batch at `position` is provably torn: its trailer is missing, or it has more
+// all-zero units than were written.
 bool WalRecovery::never_acknowledged(size_t position) const {
   const std::string_view bytes = rest(position);
   if (bytes.size() < kBatchHeaderSize) return true;
   const auto header = read_batch_header(bytes);
-  // A header that lies in two units may have lost one; it never has only zeros in either.
+  // A header that spans two units may have lost one. An intact header has no all-zero unit.
   if (!header) return zero_units(position, bytes.substr(0, kBatchHeaderSize)) > 0;
   if (header->header.chain != wal_.chain_) return false;
   const uint64_t trailer = header->size + header->header.body_size;
@@ -228,9 +230,9 @@ bool WalRecovery::never_acknowledged(size_t position) const {
          zero_units(position, bytes.substr(0, trailer + kTrailerSize)) > header->header.zero_units;
 }
 
-// After a failed sync the page cache may hold bytes that the disk never got, marked clean. What
-// is replayed will be acted on, so the last batch is written once more and synced: it reaches
-// the disk now, or the start fails. Earlier batches were synced before the last one began.
+// Rewrites and syncs the last batch. After a failed sync, the page cache may hold data that is
+// marked clean but never reached the disk, and the caller will act on the replayed entries. Earlier
+// batches were synced before the last one was written.
 absl::Status WalRecovery::make_tail_durable() {
   if (last_batch_.size == 0 || last_batch_.offset + last_batch_.size != wal_.offset_) {
     return wal_.file_->sync();
@@ -240,8 +242,9 @@ absl::Status WalRecovery::make_tail_durable() {
   return wal_.file_->sync();
 }
 
-// What a snapshot of our own holds was synced in the log before. A member may also have died
-// between storing the snapshot of another and restarting its log behind it; then the start does so.
+// Handles a log that ends before the snapshot. A local snapshot covers only synced entries, so for
+// a single member this is data loss. Other members may have crashed between saving a leader's
+// snapshot and writing the restart record, which is then written here.
 absl::Status WalRecovery::meet_snapshot() {
   if (wal_.last_index_ >= snapshot_index()) return absl::OkStatus();
   if (!may_be_behind_snapshot()) return short_of_snapshot();

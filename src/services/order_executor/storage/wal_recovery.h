@@ -7,16 +7,17 @@
 
 namespace bookstore::order_executor {
 
-// In the name of a copy of what was cut.
+// Part of the file name of a copy of truncated data.
 inline constexpr char kWalCopyInfix[] = ".cut-";
 
-// Where the part of a log that can be read ends although something follows.
+// The location of corruption in a log.
 struct WalBreak {
   uint64_t segment = 0;
-  uint64_t position = 0;  // of the first byte that is not part of it
+  uint64_t position = 0;  // Offset of the first unreadable byte in the segment.
 };
 
-// Reads a log at the start; the rules are in wal.h. Private to Wal.
+// Reads and repairs the log at startup, following the rules in wal.h. Used only by Wal::open(). Not
+// thread-safe.
 class WalRecovery {
  public:
   WalRecovery(Disk& disk, Wal& wal, const Wal::Replay& replay, Wal::Recovered& recovered)
@@ -31,13 +32,13 @@ class WalRecovery {
   };
 
   bool alone() const { return !wal_.options_.on_loss; }
-  // A member that was given its first snapshot may have died before its log began.
+  // A member may have crashed after saving a snapshot but before its log reached that snapshot.
   bool may_be_behind_snapshot() const { return !alone() || wal_.options_.is_new; }
   uint64_t snapshot_index() const { return wal_.options_.snapshot_index; }
 
   absl::StatusOr<std::vector<uint64_t>> segments();
   absl::Status read_segments(const std::vector<uint64_t>& numbers);
-  // Empty: read to its end.
+  // Replays one segment. Returns the location of corruption, or nullopt if there is none left.
   absl::StatusOr<std::optional<WalBreak>> read_segment(uint64_t number, bool first, bool last);
   absl::Status open_segment(uint64_t number);
   bool begin(const SegmentHeader& header);
@@ -64,13 +65,13 @@ class WalRecovery {
   Wal& wal_;
   const Wal::Replay& replay_;
   Wal::Recovered& recovered_;
-  std::string name_;   // of the segment being read
-  std::string bytes_;  // its contents
-  Extent last_batch_;  // in it
+  std::string name_;  // Name of the segment being read.
+  std::string bytes_;  // Contents of that segment.
+  Extent last_batch_;  // Last valid batch in that segment.
 };
 
-// The records between a batch's header and its trailer, and the sum of the last; empty when one of
-// them is damaged.
+// Appends the records of a batch body to `records`. Returns the checksum of the last record, or
+// nullopt if a record is corrupt.
 std::optional<uint64_t> read_batch_body(std::string_view body, uint64_t chain,
                                         std::vector<Record>& records);
 

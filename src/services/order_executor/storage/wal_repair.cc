@@ -1,4 +1,4 @@
-// What is done about the part of a log that cannot be read; the rules are in wal.h.
+// Handles the unreadable parts of a log during recovery. The rules are in wal.h.
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
@@ -14,20 +14,20 @@ constexpr char kDamagedSuffix[] = ".damaged";
 
 absl::Status WalRecovery::cut(size_t position) {
   if (never_acknowledged(position)) {
-    recovered_.notes.push_back(absl::StrCat("cut an unfinished batch after entry ",
+    recovered_.notes.push_back(absl::StrCat("truncated a torn batch after entry ",
                                             wal_.last_index_, " at the end of ", name_,
                                             ": it was never acknowledged"));
   } else {
     BOOKSTORE_ASSIGN_OR_RETURN(const std::string copy, copy_rest(position));
     ++recovered_.doubtful_copies;
     recovered_.notes.push_back(
-        absl::StrCat("cut a damaged last batch after entry ", wal_.last_index_, " from ", name_,
-                     "; whether it was acknowledged is not known, a copy is in ", copy));
+        absl::StrCat("truncated a damaged last batch after entry ", wal_.last_index_, " from ", name_,
+                     "; it may have been acknowledged, and a copy is in ", copy));
   }
   return zeros_from(position);
 }
 
-// The name of the copy.
+// Copies the current segment from `position` on to a new file and returns the file's name.
 absl::StatusOr<std::string> WalRecovery::copy_rest(size_t position) {
   const std::string name = absl::StrCat(name_, kWalCopyInfix, position);
   BOOKSTORE_ASSIGN_OR_RETURN(auto copy, disk_.create(name));
@@ -37,7 +37,7 @@ absl::StatusOr<std::string> WalRecovery::copy_rest(size_t position) {
   return name;
 }
 
-// Zeros behind the cut, so that the next recovery meets a clean end.
+// Zero-fills the segment from `position`, so that the next recovery finds a clean end.
 absl::Status WalRecovery::zeros_from(size_t position) {
   BOOKSTORE_RETURN_IF_ERROR(wal_.file_->truncate(position));
   BOOKSTORE_RETURN_IF_ERROR(wal_.file_->sync());
@@ -45,17 +45,17 @@ absl::Status WalRecovery::zeros_from(size_t position) {
   return wal_.file_->sync();
 }
 
-// A member of a group goes on before the damage. First of all it is made durable that something may
-// be lost: a start that finds the log cut short must know that it was.
+// Truncates the log of a member with peers at the corruption and quarantines the remainder. The
+// loss is recorded first, because after a crash the truncated log would look valid.
 absl::Status WalRecovery::set_damage_aside(const WalBreak& damage,
                                            const std::vector<uint64_t>& numbers) {
-  // Entries behind what is known to be committed may have been replaced by what is damaged.
+  // The corrupt records may have overwritten any entry after the recovered commit index.
   const uint64_t committed = std::min(wal_.hard_state_.commit, wal_.last_index_);
   const uint64_t certain = std::max(committed, snapshot_index());
   BOOKSTORE_RETURN_IF_ERROR(wal_.options_.on_loss(certain));
   recovered_.notes.push_back(absl::StrCat(
       "the order log is damaged in ", segment_name(damage.segment), " at byte ", damage.position,
-      "; what follows entry ", certain, " has to come from the other members"));
+      "; entries after ", certain, " must be fetched from the other members"));
   for (const uint64_t number : numbers) {
     if (number < damage.segment || (number == damage.segment && damage.position > 0)) continue;
     const std::string name = segment_name(number);
@@ -70,7 +70,8 @@ absl::Status WalRecovery::set_damage_aside(const WalBreak& damage,
   return zeros_from(damage.position);
 }
 
-// Nothing of the log can be read: it begins again after the snapshot, under new numbers.
+// Starts an empty log after the snapshot, with a new segment number. Used if no segment is
+// readable.
 absl::Status WalRecovery::start_anew(const std::vector<uint64_t>& numbers) {
   BOOKSTORE_RETURN_IF_ERROR(disk_.sync_directory());
   wal_.segment_ = numbers.back();
@@ -86,25 +87,25 @@ absl::Status WalRecovery::hole(const WalBreak& damage) const {
   return absl::DataLossError(
       absl::StrCat("the order log is damaged in ", segment_name(damage.segment), " at byte ",
                    damage.position, ", after entry ", wal_.last_index_,
-                   ", where entries were acknowledged; it is left untouched: ",
-                   "restore the directory from a copy"));
+                   ", and acknowledged entries are affected; the log was not modified: ",
+                   "restore the directory from a backup"));
 }
 
 absl::Status WalRecovery::no_beginning(uint64_t last_index) const {
   return absl::DataLossError(
       absl::StrCat("the order log begins after entry ", last_index,
                    snapshot_index() == 0
-                       ? std::string(", and no snapshot that can be read holds what was before")
-                       : absl::StrCat(", but the newest snapshot that can be read is of entry ",
+                       ? std::string(", and no readable snapshot covers the earlier entries")
+                       : absl::StrCat(", but the newest readable snapshot ends at entry ",
                                       snapshot_index()),
-                   "; restore the directory from a copy, accepted orders are missing"));
+                   ", so accepted orders are lost; restore the directory from a backup"));
 }
 
-// What a snapshot holds was synced in the log before: the log has lost its end.
+// A snapshot covers only entries that were synced to the log, so the log has lost its tail.
 absl::Status WalRecovery::short_of_snapshot() const {
   return absl::DataLossError(absl::StrCat(
-      "the order log ends at entry ", wal_.last_index_, ", the snapshot beside it is ", "of entry ",
-      snapshot_index(), "; restore the directory from a copy, entries are missing"));
+      "the order log ends at entry ", wal_.last_index_, ", but its snapshot ends at entry ",
+      snapshot_index(), ", so entries are lost; restore the directory from a backup"));
 }
 
 }  // namespace bookstore::order_executor

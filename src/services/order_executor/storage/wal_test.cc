@@ -12,7 +12,7 @@ namespace {
 
 using testing::HasSubstr;
 
-// Small segments, so that a handful of batches rolls.
+// Small segments, so that a few batches cause a roll.
 const Wal::Options kSmallSegments{.segment_size = 1'024};
 
 struct Opened {
@@ -37,7 +37,7 @@ std::vector<LogEntry> entries_from(uint64_t first, size_t count, size_t size = 4
   return entries;
 }
 
-// The last segment's name and where its data ends.
+// Returns the name of the last segment and the offset at which its data ends.
 std::pair<std::string, size_t> tail_of(SimulatedDisk& disk) {
   std::string name;
   const auto names = disk.list();
@@ -48,7 +48,7 @@ std::pair<std::string, size_t> tail_of(SimulatedDisk& disk) {
   return {name, contents.find_last_not_of('\0') + 1};
 }
 
-TEST(Wal, ANewLogIsEmptyAndGivesBackWhatWasAppended) {
+TEST(Wal, NewLogIsEmptyAndReplaysAppendedEntries) {
   SimulatedDisk disk(1);
   {
     Opened first = open_wal(disk);
@@ -67,9 +67,9 @@ TEST(Wal, ANewLogIsEmptyAndGivesBackWhatWasAppended) {
   EXPECT_TRUE(second.recovered.notes.empty());
 }
 
-// The heart of the promise: whatever a crash at any operation leaves on the disk, everything that
-// append() had confirmed is there, in order, and nothing is there that was never appended.
-TEST(Wal, NothingConfirmedIsLostAtAnyCrashPoint) {
+// The main durability guarantee: after a crash at any operation, all entries that append()
+// confirmed are recovered in order, and no entry is recovered that was never appended.
+TEST(Wal, CrashAtAnyPointLosesNoConfirmedEntry) {
   uint64_t crashes = 0;
   uint64_t kept_unconfirmed = 0;
   for (uint64_t crash_at = 0; crash_at < 60; ++crash_at) {
@@ -78,7 +78,7 @@ TEST(Wal, NothingConfirmedIsLostAtAnyCrashPoint) {
       base::SeededRandom random(seed);
       uint64_t confirmed = 0;
       uint64_t term = 0;
-      std::vector<LogEntry> appended;  // by the life that just ended, or recovered by it
+      std::vector<LogEntry> appended;  // Entries appended or recovered by the previous run.
       disk.die_after(crash_at);
       for (int life = 0; life < 4; ++life) {
         Opened opened = open_wal(disk);
@@ -90,7 +90,7 @@ TEST(Wal, NothingConfirmedIsLostAtAnyCrashPoint) {
           ASSERT_EQ(opened.entries, appended) << "crash at " << crash_at << " seed " << seed;
           ASSERT_GE(opened.recovered.hard_state.term, term);
           kept_unconfirmed += opened.entries.size() - confirmed;
-          // What was replayed may be acted on, so it counts as confirmed from here on.
+          // The caller may act on replayed entries, so they count as confirmed from now on.
           confirmed = opened.entries.size();
           const uint64_t next_term = opened.recovered.hard_state.term + 1;
           if ((*opened.wal)->append(HardState{next_term, 1, 0}, {}).ok()) term = next_term;
@@ -114,7 +114,7 @@ TEST(Wal, NothingConfirmedIsLostAtAnyCrashPoint) {
   EXPECT_GT(kept_unconfirmed, 0u);
 }
 
-TEST(Wal, TheFirstFailedSyncPoisonsItUntilTheRestart) {
+TEST(Wal, FailedSyncFailsAllLaterAppends) {
   SimulatedDisk disk(3);
   Opened opened = open_wal(disk);
   ASSERT_TRUE((*opened.wal)->append(std::nullopt, entries_from(1, 2)).ok());
@@ -123,12 +123,12 @@ TEST(Wal, TheFirstFailedSyncPoisonsItUntilTheRestart) {
   EXPECT_FALSE(failed.ok());
   const uint64_t operations = disk.operations();
   EXPECT_EQ((*opened.wal)->append(std::nullopt, entries_from(4, 1)), failed);
-  EXPECT_EQ(disk.operations(), operations) << "a poisoned log touched the disk";
+  EXPECT_EQ(disk.operations(), operations) << "the log accessed the disk after a failure";
 }
 
-// fsync's trap: after a failed sync the pages count as clean, a restarted process reads them from
-// the cache, acts on them, and a power loss takes them away.
-TEST(Wal, WhatARestartReadsBackSurvivesThePowerLossAfterIt) {
+// After a failed fsync the kernel marks the pages clean. A restarted process reads them from the
+// page cache and acts on them, so recovery must make them durable before a power loss.
+TEST(Wal, EntriesReplayedAfterFailedSyncSurvivePowerLoss) {
   uint64_t read_back = 0;
   for (uint64_t seed = 0; seed < 50; ++seed) {
     SimulatedDisk disk(seed);
@@ -138,7 +138,7 @@ TEST(Wal, WhatARestartReadsBackSurvivesThePowerLossAfterIt) {
       disk.fail_next_sync();
       ASSERT_FALSE((*opened.wal)->append(std::nullopt, entries_from(3, 5)).ok());
     }
-    const Opened restarted = open_wal(disk);  // the process died, the machine did not
+    const Opened restarted = open_wal(disk);  // Process restart; the page cache survives.
     ASSERT_TRUE(restarted.wal.ok());
     read_back += restarted.entries.size();
     disk.power_loss();
@@ -149,7 +149,7 @@ TEST(Wal, WhatARestartReadsBackSurvivesThePowerLossAfterIt) {
   EXPECT_EQ(read_back, 50u * 7);
 }
 
-TEST(Wal, AFullDiskIsAnErrorAndLosesNothing) {
+TEST(Wal, FullDiskFailsAppendWithoutDataLoss) {
   SimulatedDisk disk(4);
   Opened opened = open_wal(disk);
   ASSERT_TRUE((*opened.wal)->append(std::nullopt, entries_from(1, 2)).ok());
@@ -160,7 +160,7 @@ TEST(Wal, AFullDiskIsAnErrorAndLosesNothing) {
   EXPECT_EQ(open_wal(disk).entries, entries_from(1, 2));
 }
 
-TEST(Wal, DamageBeforeLaterBatchesIsAHoleAndIsNeverCut) {
+TEST(Wal, CorruptionBeforeLaterBatchFailsRecoveryWithoutTruncating) {
   SimulatedDisk disk(5);
   {
     Opened opened = open_wal(disk, {.segment_size = 8'192});
@@ -176,13 +176,13 @@ TEST(Wal, DamageBeforeLaterBatchesIsAHoleAndIsNeverCut) {
     const Opened opened = open_wal(disk, {.segment_size = 8'192});
     ASSERT_EQ(opened.wal.status().code(), absl::StatusCode::kDataLoss) << "byte " << at;
     EXPECT_THAT(base::str(opened.wal.status().message()), HasSubstr("damaged"));
-    ASSERT_EQ(disk.contents(name), before) << "a damaged log was touched";
+    ASSERT_EQ(disk.contents(name), before) << "recovery modified a corrupt log";
     disk.flip(name, at);
   }
   EXPECT_TRUE(open_wal(disk, {.segment_size = 8'192}).wal.ok());
 }
 
-TEST(Wal, DamageInAnEarlierSegmentIsAHole) {
+TEST(Wal, CorruptionInEarlierSegmentFailsRecovery) {
   SimulatedDisk disk(6);
   {
     Opened opened = open_wal(disk);
@@ -193,7 +193,7 @@ TEST(Wal, DamageInAnEarlierSegmentIsAHole) {
   EXPECT_EQ(open_wal(disk).wal.status().code(), absl::StatusCode::kDataLoss);
 }
 
-TEST(Wal, ALostSegmentIsSaid) {
+TEST(Wal, MissingSegmentIsNamedInError) {
   SimulatedDisk disk(7);
   {
     Opened opened = open_wal(disk);
@@ -207,8 +207,9 @@ TEST(Wal, ALostSegmentIsSaid) {
   EXPECT_THAT(base::str(opened.wal.status().message()), HasSubstr(segment_name(2)));
 }
 
-// A byte that no other unit of the disk holds, of a sum that is zero there once in 256 times.
-TEST(Wal, ABatchWithoutItsLastByteWasNeverAcknowledgedWhateverItsSumIs) {
+// The batch's last byte is alone in its tear unit. It is part of a checksum, so it would be zero by
+// chance once in 256 times.
+TEST(Wal, BatchMissingLastByteIsTornForAnyChecksum) {
   constexpr size_t kAround =
       kSegmentHeaderSize + kBatchHeaderSize + kRecordHeaderSize + kTrailerSize;
   constexpr size_t kPayload = 2 * kTearUnit + 1 - kAround % kTearUnit;
@@ -229,7 +230,7 @@ TEST(Wal, ABatchWithoutItsLastByteWasNeverAcknowledgedWhateverItsSumIs) {
   }
 }
 
-TEST(Wal, AnUnfinishedLastBatchIsCutAndTheLogGoesOn) {
+TEST(Wal, RecoveryTruncatesTornTailAndAllowsAppends) {
   SimulatedDisk disk(8);
   {
     Opened opened = open_wal(disk);
@@ -246,13 +247,13 @@ TEST(Wal, AnUnfinishedLastBatchIsCutAndTheLogGoesOn) {
     EXPECT_EQ(opened.entries, entries_from(1, 2));
     ASSERT_EQ(opened.recovered.notes.size(), 1u);
     EXPECT_THAT(opened.recovered.notes[0], HasSubstr("never acknowledged"));
-    EXPECT_EQ(disk.list()->size(), 1u) << "an unfinished batch needs no copy";
+    EXPECT_EQ(disk.list()->size(), 1u) << "a torn batch needs no copy";
     ASSERT_TRUE((*opened.wal)->append(std::nullopt, entries_from(3, 1)).ok());
   }
   EXPECT_EQ(open_wal(disk).entries, entries_from(1, 3));
 }
 
-TEST(Wal, ADoubtfulLastBatchIsCutButACopyStays) {
+TEST(Wal, RecoveryTruncatesCorruptLastBatchAndKeepsCopy) {
   SimulatedDisk disk(9);
   {
     Opened opened = open_wal(disk);
@@ -276,7 +277,7 @@ TEST(Wal, ADoubtfulLastBatchIsCutButACopyStays) {
   }
   EXPECT_TRUE(copied);
   EXPECT_EQ(opened.recovered.doubtful_copies, 1u);
-  EXPECT_EQ(open_wal(disk).recovered.doubtful_copies, 1u) << "a later start must know it too";
+  EXPECT_EQ(open_wal(disk).recovered.doubtful_copies, 1u) << "a later recovery must count the copy too";
 }
 
 }  // namespace

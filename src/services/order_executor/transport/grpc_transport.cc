@@ -16,7 +16,7 @@ namespace wire = contracts::executor;
 
 constexpr base::DurationMs kIntroduceMs = 1'000;
 constexpr base::DurationMs kReconnectMs = 200;
-constexpr int kCallsMax = 2;  // at once, to each
+constexpr int kCallsMax = 2;  // concurrent calls per peer
 
 absl::Status refuse_letters(std::string_view why) {
   return rpc::refuse(absl::StatusCode::kFailedPrecondition, "not_addressed", why);
@@ -36,7 +36,7 @@ void write(const Tidings& tidings, wire::DeliverRequest& request) {
   request.set_group_format(tidings.group_format);
   request.set_group_version(tidings.group_version);
   if (tidings.states.index == 0) return;
-  wire::StateQuestion& states = *request.mutable_states();
+  wire::StateHashRound& states = *request.mutable_states();
   states.set_term(tidings.states.term);
   states.set_index(tidings.states.index);
   for (const auto& [member, hash] : tidings.states.answers) {
@@ -64,7 +64,8 @@ bool may_wait(const Member::Content& letter) {
          message->entries.empty();
 }
 
-// Whoever gets it says something to it, but for rare cases: the next heartbeat ends the waiting.
+// Returns true if the receiver normally responds to this message. If it does not, the next
+// heartbeat releases the held reply.
 bool is_answered(const Member::Content& letter) {
   const auto* message = std::get_if<raft::Message>(&letter);
   return message != nullptr && (message->type == raft::MessageType::kHeartbeat ||
@@ -98,7 +99,7 @@ void RpcPeers::meet(raft::NodeId id, const std::string& address) {
     if (peer.address == address) return;  // never true for a new peer
     if (peer.connection != nullptr) {
       retired_.push_back(std::move(peer.connection));
-      telemetry::log(telemetry::Level::kInfo, "member_moved",
+      telemetry::log(telemetry::Level::kInfo, "member_address_changed",
                      {{"member", std::to_string(id)}, {"from", peer.address}, {"to", address}});
     }
     peer.address = address;
@@ -143,7 +144,7 @@ void RpcPeers::send(std::vector<Member::Letter> letters, Tidings tidings) {
     tidings_ = std::move(tidings);
     for (const Member::Letter& letter : letters) {
       const auto found = peers_.find(letter.to);
-      if (found == peers_.end()) continue;  // nobody has said where it is
+      if (found == peers_.end()) continue;  // address not known yet
       Peer& peer = found->second;
       std::string bytes = encode_letter(letter.content);
       if (peer.waiting_bytes + bytes.size() > config_.waiting_bytes_max) continue;
@@ -237,10 +238,10 @@ void RpcPeers::call_ended(raft::NodeId id, const absl::StatusOr<wire::DeliverRep
 
 absl::StatusOr<std::vector<Member::Content>> RpcPeers::read(const wire::DeliverRequest& request) {
   if (request.group() != config_.group) {
-    return refuse_letters("these letters are for another group of executors");
+    return refuse_letters("the messages are for another executor cluster");
   }
   if (request.to() != config_.id || request.from() == config_.id) {
-    return refuse_letters("these letters are for another member");
+    return refuse_letters("the messages are for another member");
   }
   meet(request.from(), request.address());
   for (const wire::Peer& known : request.known()) {
@@ -249,7 +250,7 @@ absl::StatusOr<std::vector<Member::Content>> RpcPeers::read(const wire::DeliverR
   std::vector<Member::Content> letters;
   for (const std::string& bytes : request.letters()) {
     auto letter = decode_letter(bytes);
-    if (!letter) return refuse_letters("a letter cannot be read");
+    if (!letter) return refuse_letters("a peer message is malformed");
     letters.push_back(std::move(*letter));
   }
   return letters;
@@ -285,7 +286,7 @@ void RpcPeers::serve(rpc::Server& server, OnLetters on_letters) {
         if (!letters.ok()) return reply(letters.status());
         const bool waits = request.answers_in_reply() &&
                            std::any_of(letters->begin(), letters->end(), is_answered);
-        // First, because the answers may be there before on_letters_ returns.
+        // Hold the reply first, because responses may be sent before on_messages_ returns.
         if (waits) wait_for_answers(request.from(), reply);
         on_letters_(request.from(), *std::move(letters), read_tidings(request));
         if (!waits) reply(wire::DeliverReply());

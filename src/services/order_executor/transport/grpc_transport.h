@@ -17,36 +17,40 @@
 
 namespace bookstore::order_executor {
 
-// The other members over gRPC: each call carries whatever has gathered since the last. Who cannot
-// be reached loses what waits for it; the protocol sends it again. What a member answers to appends
-// and heartbeats comes in the reply, once it is true: a call of its own would double the cost of a
-// commit. Meanwhile one more call may be made, whose arrival ends the waiting of the first. A
-// letter that only says how far the log is committed waits for one that says more, a heartbeat at
-// the latest: half of all calls were for it.
-// Addresses are learnt: some are given at the start, every letter names its sender's, and now and
-// then it names all that the sender knows. So members may move, all of them at once too, as long as
-// each is given one other that is where it says.
+// Transport over gRPC (peers.proto). Each call carries all messages queued for that peer since the
+// previous call. If a call fails, the peer's queue is dropped and Raft retransmits. Thread-safe.
+//
+// Two optimisations reduce the number of calls. Responses to appends and heartbeats are piggybacked
+// on the reply, because a separate call would double the cost of a commit; while a reply is held,
+// one more call may be made, and its arrival releases the first. An append that only advances the
+// commit index waits for the next other message, at the latest a heartbeat; such appends used to
+// cause half of all calls.
+//
+// Addresses are learned: some are configured, every call carries the sender's, and periodically a
+// call carries all addresses known to the sender. Members may therefore change address, even all at
+// once, as long as each is configured with one correct peer address.
 class RpcPeers final : public Peers {
  public:
   struct Config {
     raft::NodeId id = raft::kNobody;
-    std::string group;    // a name that all members share and other groups do not
-    std::string address;  // where the others reach us
+    std::string group;  // cluster name; must differ between clusters
+    std::string address;  // this member's advertised address
     std::map<raft::NodeId, std::string> known;
-    // Longer than an election: whoever does not answer for so long is not waited for.
+    // Deadline of each call. Longer than an election.
     base::DurationMs timeout_ms = 500;
-    size_t call_bytes_max = 768 << 10;  // rpc::Server takes 1 MiB
+    size_t call_bytes_max = 768 << 10;  // rpc::Server accepts up to 1 MiB
     size_t waiting_bytes_max = 64 << 20;
   };
   using OnLetters = std::function<void(raft::NodeId, std::vector<Member::Content>, Tidings)>;
 
-  // `clock` and `random` outlive this.
+  // `clock` and `random` must outlive this object.
   RpcPeers(Config config, const base::Clock& clock, base::Random& random);
   ~RpcPeers() override;
 
-  // Serves what the others send. Before server.start(); `on_letters` outlives its last call.
+  // Registers the Deliver handler. Call before server.start(). `on_messages` must stay valid until
+  // the server's last call has ended.
   void serve(rpc::Server& server, OnLetters on_letters);
-  // Before the server shuts down: no reply waits any more.
+  // Sends all held replies and stops holding new ones. Call before the server shuts down.
   void end_replies();
 
   void start(std::function<void(raft::NodeId)> on_unreachable) override {
@@ -71,12 +75,12 @@ class RpcPeers final : public Peers {
   using Reply = std::function<void(absl::StatusOr<contracts::executor::DeliverReply>)>;
   struct Peer {
     std::string address;
-    std::deque<std::string> waiting;  // encoded letters
+    std::deque<std::string> waiting;  // encoded messages
     size_t waiting_bytes = 0;
-    bool urgent = false;               // one of them cannot wait
-    int calls = 0;                     // under way
-    Reply open;                        // of the last call from there, if it waits for our answers
-    base::SteadyMs introduced_ms = 0;  // when it was last told whom we know
+    bool urgent = false;  // a queued message must be sent without delay
+    int calls = 0;  // calls in flight
+    Reply open;  // the peer's last call, if held for piggybacking
+    base::SteadyMs introduced_ms = 0;  // when the address list was last sent to it
     // Null only in the destructor.
     std::unique_ptr<Connection> connection;
   };
@@ -86,10 +90,10 @@ class RpcPeers final : public Peers {
   // Destroys the retired connections that have no users. The caller must not hold `mutex_`.
   void destroy_idle_connections();
   void call_ended(raft::NodeId id, const absl::StatusOr<contracts::executor::DeliverReply>& reply);
-  // Who sent them is known from then on.
+  // Validates and decodes a request, and learns the addresses in it.
   absl::StatusOr<std::vector<Member::Content>> read(
       const contracts::executor::DeliverRequest& request);
-  // The one that waited before ends.
+  // Holds `reply` for piggybacking and sends the previously held reply, if any.
   void wait_for_answers(raft::NodeId from, Reply reply);
   contracts::executor::DeliverRequest next_request(raft::NodeId id, Peer& peer);
 
@@ -99,9 +103,9 @@ class RpcPeers final : public Peers {
   std::function<void(raft::NodeId)> on_unreachable_;
   OnLetters on_letters_;
 
-  mutable std::mutex mutex_;  // guards what follows
+  mutable std::mutex mutex_;  // guards the fields below
   std::map<raft::NodeId, Peer> peers_;
-  Tidings tidings_;  // the newest
+  Tidings tidings_;  // from the latest send()
   // Connections to former addresses, kept until their calls end. Bounded by the limit on calls in
   // flight per peer, which counts calls to all of the peer's addresses.
   std::vector<std::unique_ptr<Connection>> retired_;

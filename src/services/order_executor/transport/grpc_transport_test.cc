@@ -1,4 +1,4 @@
-// Members that reach each other over real connections.
+// Tests GrpcTransport over real connections.
 #include "order_executor/transport/grpc_transport.h"
 
 #include <gmock/gmock.h>
@@ -21,7 +21,7 @@ constexpr std::chrono::seconds kPatience{10};
 
 class RpcPeersTest : public testing::Test {
  protected:
-  // What one member has heard: the index of each letter. Any thread.
+  // Records the index of each message that a member receives. Thread-safe.
   class Heard {
    public:
     void add(const std::vector<Member::Content>& letters) {
@@ -38,13 +38,13 @@ class RpcPeersTest : public testing::Test {
     }
 
    private:
-    std::mutex mutex_;  // guards what follows
+    std::mutex mutex_;  // guards the fields below
     std::condition_variable changed_;
     std::vector<raft::Index> indexes_;
   };
   struct One {
     Heard heard;
-    Tidings tidings;  // of the last call; written before `heard`, read after it
+    Tidings tidings;  // of the last call; written before `received`, read after it
     std::unique_ptr<RpcPeers> peers;
     std::unique_ptr<rpc::Server> server;
   };
@@ -77,7 +77,7 @@ class RpcPeersTest : public testing::Test {
     const auto started = one.server->start();
     ASSERT_TRUE(started.ok()) << started.status();
   }
-  // An append: with an entry, or one that says no more than how far the log is committed.
+  // Sends an append with one entry, or an empty one that only advances the commit index.
   void send(raft::NodeId from, raft::NodeId to, raft::Index index, bool with_entry = true) {
     raft::Message message;
     message.type = raft::MessageType::kAppend;
@@ -88,14 +88,14 @@ class RpcPeersTest : public testing::Test {
     ones_.at(from).peers->send({{to, std::move(message)}}, tidings_);
   }
 
-  Tidings tidings_;  // that go with every letter
+  Tidings tidings_;  // sent with every message
   const base::SystemClock clock_;
   base::SystemRandom random_;
   std::string folder_;
   std::map<raft::NodeId, One> ones_;
 };
 
-TEST_F(RpcPeersTest, WhoWritesIsKnownFromThenOn) {
+TEST_F(RpcPeersTest, LearnsSenderAddress) {
   start(1, {});
   start(2, {{1, address(1)}});
   send(2, 1, 7);
@@ -146,7 +146,7 @@ TEST_F(RpcPeersTest, ClientRetiredDuringItsCallIsDestroyedAfterTheCall) {
   EXPECT_EQ(peers.retired_connections(), 0u);
 }
 
-TEST_F(RpcPeersTest, AnotherGroupsLettersAreNotTaken) {
+TEST_F(RpcPeersTest, RejectsMessagesFromAnotherCluster) {
   start(1, {});
   start(2, {{1, address(1)}}, "another");
   start(3, {{1, address(1)}});
@@ -156,7 +156,7 @@ TEST_F(RpcPeersTest, AnotherGroupsLettersAreNotTaken) {
   EXPECT_EQ(ones_[1].peers->address(2), "");
 }
 
-TEST_F(RpcPeersTest, AnAnswerComesInTheReplyToWhatItAnswers) {
+TEST_F(RpcPeersTest, ResponseIsPiggybackedOnReply) {
   start(1, {{2, address(2)}});
   start(2, {{1, address(1)}});
   send(1, 2, 7);
@@ -166,7 +166,7 @@ TEST_F(RpcPeersTest, AnAnswerComesInTheReplyToWhatItAnswers) {
   EXPECT_EQ(ones_[1].server->counters().calls, 0u);
 }
 
-TEST_F(RpcPeersTest, WhoIsNotAnsweredIsHeardAllTheSame) {
+TEST_F(RpcPeersTest, DeliversWhenReceiverSendsNoResponses) {
   start(1, {{2, address(2)}});
   start(2, {});
   for (const raft::Index index : {7, 8, 9, 10}) {
@@ -175,7 +175,7 @@ TEST_F(RpcPeersTest, WhoIsNotAnsweredIsHeardAllTheSame) {
   }
 }
 
-TEST_F(RpcPeersTest, WhatAMemberTellsOfItselfGoesWithItsLetters) {
+TEST_F(RpcPeersTest, MetadataIsSentWithMessages) {
   start(1, {});
   start(2, {{1, address(1)}});
   tidings_ = {.time_ms = 5, .reads = 4, .agrees_to = 3, .group_format = 2, .group_version = "9"};
@@ -193,7 +193,7 @@ TEST_F(RpcPeersTest, WhatAMemberTellsOfItselfGoesWithItsLetters) {
   EXPECT_EQ(heard.states.answers, tidings_.states.answers);
 }
 
-TEST_F(RpcPeersTest, WhatOnlySaysHowFarTheLogIsCommittedWaitsForTheNext) {
+TEST_F(RpcPeersTest, CommitOnlyAppendWaitsForNextMessage) {
   start(1, {});
   start(2, {{1, address(1)}});
   send(2, 1, 7, false);

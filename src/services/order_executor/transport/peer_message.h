@@ -8,8 +8,8 @@
 
 namespace bookstore::order_executor {
 
-// What one member sends another, as bytes: a letter of the protocol, a piece of a snapshot, or the
-// answer to one. Empty on anything that encode() cannot have made.
+// The wire encoding of a message between members: a type byte followed by a Raft message, a
+// snapshot chunk or a chunk acknowledgement. decode_peer_message() returns empty for invalid input.
 std::string encode_letter(const Member::Content& content);
 std::optional<Member::Content> decode_letter(std::string_view bytes);
 

@@ -9,15 +9,15 @@
 
 namespace bookstore::order_executor {
 
-// What a member says of itself with whatever it sends another. An older version leaves out what it
-// does not know.
+// The metadata that a member sends with every batch of Raft messages. An older version omits the
+// fields that it does not have.
 struct Tidings {
-  base::WallMs time_ms = 0;   // replicated time, from a leader; else 0
-  uint32_t reads = 0;         // the newest format that it does
-  uint32_t agrees_to = 0;     // and the newest that it would have the group write
-  uint32_t group_format = 0;  // what the group writes, as far as it has applied
-  std::string group_version;  // one that reads that
-  // The question that it knows and its own answer; from a leader everybody's.
+  base::WallMs time_ms = 0;  // replicated time from a leader, otherwise 0
+  uint32_t reads = 0;  // newest format that the sender can read
+  uint32_t agrees_to = 0;  // newest format that it allows the cluster to write
+  uint32_t group_format = 0;  // the cluster's format as of the sender's applied index
+  std::string group_version;  // an executor version that can read that format
+  // The current hash round with the sender's own hash; a leader includes all members' hashes.
   StateCheck::Question states;
 };
 

@@ -9,18 +9,20 @@
 
 namespace bookstore::order_executor {
 
-// The way to the other members of the group. Letters may be lost, doubled or late. Any thread;
-// nothing blocks.
+// Transport to the other Raft members, used by Node. Messages may be dropped, duplicated or
+// delayed. Implementations are thread-safe and never block.
 class Peers {
  public:
   virtual ~Peers() = default;
-  // Before the first letter. `on_unreachable` hears of letters that were surely or maybe lost.
+  // Must be called before the first send(). `on_unreachable` is called with the id of a peer whose
+  // messages may have been lost.
   virtual void start(std::function<void(raft::NodeId)> on_unreachable) = 0;
   virtual void send(std::vector<Member::Letter> letters, Tidings tidings) = 0;
-  // Where a member is reached; empty: nobody has said yet.
+  // Returns a member's address, or an empty string if it is not known yet.
   virtual std::string address(raft::NodeId id) const = 0;
+  // Adds a peer or updates its address.
   virtual void meet(raft::NodeId id, const std::string& address) = 0;
-  // The name that all members share.
+  // Returns the cluster name.
   virtual std::string group() const = 0;
 };
 

@@ -9,12 +9,12 @@ namespace {
 
 constexpr char kOrdersChannel[] = "orders_completed";  // db/migrations/0012_customers.sql
 constexpr base::DurationMs kCountStatementMs = 10'000;
-// A transaction that began before a completed order's ended keeps it back for as long as it runs.
+// Polling interval while an older open transaction holds back completed orders.
 constexpr base::DurationMs kHeldBackMs = 50;
 
 postgres::OutageLog& counting_outages() {
   static auto& log =
-      *new postgres::OutageLog("counting_purchases_failed", "counting_purchases_goes_on");
+      *new postgres::OutageLog("counting_purchases_failed", "counting_purchases_resumed");
   return log;
 }
 
@@ -28,7 +28,7 @@ PurchaseFollower::PurchaseFollower(Config config, postgres::Pool& pool, const ba
       orders_(metrics.counter("bookstore_suggestions_orders_counted_total",
                               "Completed orders counted for co-purchase.")),
       failures_(metrics.counter("bookstore_suggestions_count_failures_total",
-                                "Looks for completed orders that ended in an error.")) {}
+                                "Failed attempts to count completed orders.")) {}
 
 void PurchaseFollower::start() {
   task_.start({.thread_name = "purchases"},
@@ -51,7 +51,7 @@ base::Deadline PurchaseFollower::deadline() const {
 
 // Counts new orders, then waits for more. Returns the delay until the next call.
 base::DurationMs PurchaseFollower::run_once(const std::stop_token& stop) {
-  // Listening begins before the orders are read, so none falls between the two.
+  // Starts listening before reading the orders, so that no notification is missed.
   absl::Status status = listener_ == nullptr ? listen() : absl::OkStatus();
   if (status.ok()) {
     const absl::StatusOr<bool> caught_up = catch_up(stop);
@@ -80,7 +80,7 @@ absl::Status PurchaseFollower::listen() {
 absl::StatusOr<bool> PurchaseFollower::catch_up(const std::stop_token& stop) {
   while (!stop.stop_requested()) {
     const auto progress = store_.count_next(config_.batch, deadline());
-    // Another instance counts, too: what it has done is done.
+    // Another instance counted this batch. Continue from the new cursor.
     if (absl::IsCancelled(progress.status())) continue;
     if (!progress.ok()) return progress.status();
     orders_.increment(progress->orders);

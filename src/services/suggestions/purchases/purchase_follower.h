@@ -13,22 +13,23 @@
 
 namespace bookstore::suggestions {
 
-// Keeps the co-purchase counts in step with the completed orders, on a thread of its own: counts
-// what is new, then waits for orders_completed. A restart goes on where the cursor stands. A lost
-// database is tried again with growing pauses.
+// Background worker that updates the co-purchase counts from completed orders. It counts new
+// orders, then waits for a notification on orders_completed. After a restart it resumes from the
+// stored cursor. Database errors are retried with exponential backoff.
 class PurchaseFollower {
  public:
   struct Config {
-    std::string conninfo;  // of the session that listens
-    size_t batch = 256;    // orders counted in one transaction
-    // Orders come in crowds: what completes within this time is counted together.
+    std::string conninfo;  // For the LISTEN connection.
+    size_t batch = 256;  // Orders per transaction.
+    // Orders arrive in bursts. Those that complete within this window are counted together.
     base::DurationMs gather_ms = 500;
-    // A look without a notification, and the scores anew: one may be lost.
+    // After this long without a notification, polls for orders in case one was lost, and refreshes
+    // the scores.
     base::DurationMs recheck_ms = 60'000;
     base::DurationMs retry_first_ms = 250;
     base::DurationMs retry_max_ms = 10'000;
   };
-  // Counts in the database of `pool`. All arguments outlive the follower.
+  // All arguments must outlive the follower.
   PurchaseFollower(Config config, postgres::Pool& pool, const base::Clock& clock,
                    telemetry::Registry& metrics);
   PurchaseFollower(const PurchaseFollower&) = delete;
@@ -36,7 +37,8 @@ class PurchaseFollower {
 
   // Starts the thread. Call at most once. The destructor waits for the current batch.
   void start();
-  // For a readiness report: why counting stands still; empty while it does not. Any thread.
+  // Returns why the counts are not up to date, or "" if they are. For the readiness report.
+  // Thread-safe.
   std::string behind() const;
 
  private:
@@ -53,7 +55,7 @@ class PurchaseFollower {
   const base::Clock& clock_;
   telemetry::Counter& orders_;
   telemetry::Counter& failures_;
-  mutable std::mutex mutex_;  // guards behind_
+  mutable std::mutex mutex_;  // Guards lag_reason_.
   std::string behind_ = "the orders have not been read yet";
   std::unique_ptr<postgres::Listener> listener_;  // Used only by task_.
   int64_t retries_ = 0;                           // Consecutive failures. Used only by task_.

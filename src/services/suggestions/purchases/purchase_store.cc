@@ -16,7 +16,8 @@ using postgres::Statement;
 
 constexpr Statement kCursor{"SELECT transaction, order_id FROM suggestions.purchase_cursor"};
 
-// Only below the oldest running transaction is the order final: no row can appear there any more.
+// A row is `settled` if its transaction id is below that of every running transaction. No new row
+// can then appear before it, so the cursor may pass it.
 constexpr Statement kNext{
     "SELECT order_id, completed_transaction, coalesce(customer_id, '') AS customer_id, "
     " encode(customer_key, 'hex') AS customer_key, book_ids, "
@@ -49,12 +50,12 @@ constexpr Statement kAddBuyers{
     "INSERT INTO suggestions.book_buyers AS b (book_id, buyers, demand) "
     "SELECT book_id, buyers, demand "
     "FROM unnest($1::text[], $2::bigint[], $3::float8[]) AS grown(book_id, buyers, demand) "
-    // As both_demands().
+    // Same formula as combine_demands().
     "ON CONFLICT (book_id) DO UPDATE SET buyers = b.buyers + excluded.buyers, "
     " demand = greatest(b.demand, excluded.demand) "
     "  + ln(1 + exp(-abs(b.demand - excluded.demand)))"};
 
-// $4 shrinkage, $5 damping, $6 buyers a pair must have.
+// $4 is the shrinkage, $5 the damping, and $6 the minimum number of buyers of a pair.
 constexpr Statement kAddPairs{
     "WITH grown AS (INSERT INTO suggestions.pair_buyers AS p (book_id, other_id, buyers) "
     " SELECT book_id, other_id, buyers "
@@ -71,9 +72,10 @@ constexpr Statement kAddPairs{
     "ON CONFLICT (book_id, neighbour_id) DO UPDATE SET buyers = excluded.buyers, "
     " score = excluded.score RETURNING book_id"};
 
-// By the scores of now, not by the stored ones: a pair that was last counted when its book had few
-// buyers would stay ahead of better ones for as long as nobody buys it again. $3 shrinkage,
-// $4 damping. A pair that is dropped here comes back when it is counted again.
+// Keeps the best $2 neighbours of each book. $3 is the shrinkage and $4 the damping. Ranks by
+// recomputed scores, because a pair that was last counted when its book had few buyers has an
+// inflated stored score until it is bought again. A dropped pair is restored the next time it is
+// counted.
 constexpr Statement kTrim{
     "WITH full_books AS (SELECT book_id FROM suggestions.neighbour "
     " WHERE book_id = ANY($1::text[]) GROUP BY book_id HAVING count(*) > $2), "
@@ -96,7 +98,7 @@ constexpr Statement kRefreshScores{
     "WHERE n.book_id = now.book_id AND n.neighbour_id = now.neighbour_id "
     " AND abs(n.score - now.score) > 0.01 * now.score"};
 
-// --- Questions -----------------------------------------------------------------------------------
+// --- Queries -------------------------------------------------------------------------------------
 
 constexpr Statement kBoughtBy{
     "SELECT p.book_id FROM suggestions.buyer_name n "
@@ -113,7 +115,8 @@ constexpr Statement kBoughtWith{
     "JOIN inventory.published_stock s ON s.book_id = n.neighbour_id "
     "WHERE s.free > 0 AND n.neighbour_id <> ALL($2::text[]) ORDER BY b.book_id, anchor.book_id"};
 
-// $3 buyers that are enough to speak of. The demand is as buyers_now(), $6 is kFadingWeeks.
+// $3 is the minimum number of buyers for sales to count. `demand` is computed as in
+// decayed_buyers(), with kDecayWeeks as $6.
 constexpr Statement kByAuthors{
     "SELECT b.book_id, b.title, b.authors, b.subjects, b.free, b.buyers, b.demand "
     "FROM (SELECT DISTINCT unnest(authors) AS name FROM catalogue.published_books "
@@ -146,7 +149,7 @@ constexpr Statement kSellable{
     "SELECT book_id FROM inventory.published_stock "
     "WHERE book_id = ANY($1::text[]) AND free > 0"};
 
-// A book of two authors who are both asked about comes twice; merge() makes one of it.
+// A book with two matching authors appears twice. merge() removes the duplicate.
 std::vector<Candidate> read_selling(const postgres::Result& rows) {
   std::vector<Candidate> candidates;
   for (const postgres::Row& row : rows) {
@@ -187,19 +190,19 @@ absl::StatusOr<PurchaseStore::Progress> PurchaseStore::count_next(size_t limit,
     BOOKSTORE_RETURN_IF_ERROR(postgres::in_transaction(
         pool_, deadline,
         [&](postgres::Transaction& transaction) { return write(transaction, next); },
-        // A crash of the server sets the cursor back with the counts.
+        // Safe because a database crash rolls back the cursor together with the counts.
         {.durability = postgres::Durability::kRelaxed}));
   }
   return Progress{next.purchases.size(), next.purchases.size() == limit, next.held_back};
 }
 
 absl::Status PurchaseStore::write(postgres::Transaction& transaction, const Next& next) {
-  // First, so that of two who read the same orders the second one waits here and then finds it
-  // moved.
+  // Advances the cursor first. If two callers read the same orders, the second blocks on the row
+  // lock here and then finds that the cursor has changed.
   BOOKSTORE_ASSIGN_OR_RETURN(const auto advanced,
                              transaction.query(kAdvance, {next.from_transaction, next.from_order,
                                                           next.to_transaction, next.to_order}));
-  if (advanced.affected() == 0) return absl::CancelledError("somebody else counted these orders");
+  if (advanced.affected() == 0) return absl::CancelledError("another instance already counted these orders");
 
   std::vector<std::string> asked;
   for (const Purchase& purchase : next.purchases) {

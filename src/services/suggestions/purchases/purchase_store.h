@@ -16,56 +16,62 @@
 
 namespace bookstore::suggestions {
 
-// Who bought what, counted from the orders' published view into the schema suggestions. Any thread;
-// blocks in the database.
+// Purchase statistics in the PostgreSQL schema `suggestions`, derived from the view
+// orders.published_purchases. PurchaseFollower updates them and Recommender reads them.
+// Thread-safe. Methods with a deadline block on the database.
 class PurchaseStore {
  public:
-  static constexpr size_t kOwnedMax = 1'000;    // of a customer, the latest: bounds one question
-  static constexpr size_t kCandidatesMax = 40;  // of one anchor
-  static constexpr size_t kByAuthorMax = 50;    // of one author
-  static constexpr size_t kAuthorsMax = 100;    // of all anchors
-  static constexpr size_t kSellingMax = 40;     // of what sells best
+  static constexpr size_t kOwnedMax = 1'000;  // Most recent purchases loaded per customer.
+  static constexpr size_t kCandidatesMax = 40;  // Co-purchase candidates per anchor.
+  static constexpr size_t kByAuthorMax = 50;  // Candidates per author.
+  static constexpr size_t kAuthorsMax = 100;  // Authors across all anchors.
+  static constexpr size_t kSellingMax = 40;  // Trending candidates.
 
   explicit PurchaseStore(postgres::Pool& pool, CoPurchaseRule rule = {})
       : pool_(pool), rule_(rule) {}
 
   struct Progress {
-    size_t orders = 0;       // counted by this call
-    bool more = false;       // the batch was full
-    bool held_back = false;  // one was completed by a transaction that is not safely the next yet
+    size_t orders = 0;  // Orders counted by this call.
+    bool more = false;  // The batch was full.
+    bool held_back = false;  // The next order must wait until an older transaction ends.
   };
-  // Counts the next completed orders, at most `limit`, in one transaction with the cursor: each
-  // once, whoever counts and dies, and again to no effect if the cursor is set back. Two who count
-  // at once: one does it, the other's call is CANCELLED.
+  // Counts up to `limit` further completed orders and advances the cursor in the same transaction.
+  // Each order is counted exactly once, even after a crash or a cursor reset. Returns CANCELLED if
+  // a concurrent caller counted the same orders first.
   absl::StatusOr<Progress> count_next(size_t limit, base::Deadline deadline);
-  // Scores follow as their pairs are counted; this brings the others up to date whose books have
-  // more buyers since. How many changed.
+  // Recomputes stored scores that are off by more than 1%, and returns how many changed.
+  // count_next() only updates the pairs that it counts, but a score also depends on each book's
+  // total number of buyers.
   absl::StatusOr<int64_t> refresh_scores(base::Deadline deadline);
 
-  // What was bought under a customer id, the latest order first. Nothing for an id without any.
+  // Returns the books bought under `customer_id`, newest order first. Empty for an unknown or empty
+  // id.
   absl::StatusOr<std::vector<std::string>> bought_by(const std::string& customer_id,
                                                      base::Deadline deadline);
 
-  // Books bought by who bought the anchors, books by the anchors' authors and, if `selling`, what
-  // sells best now: that can be sold, without any of `excluded`. Asked in a batch of the caller's,
-  // which tells read_found() where its results are.
+  // Selects candidates that are in stock and not in `excluded`: books co-purchased with the
+  // anchors, books by the anchors' authors and, if `include_trending` is set, the books with the
+  // highest demand.
   struct Question {
     const std::vector<std::string>& anchors;
     const std::vector<std::string>& excluded;
     bool selling = false;
   };
+  // Positions of the results in the batch.
   struct Found {
     size_t bought_with = 0, by_authors = 0;
     std::optional<size_t> selling;
   };
+  // Adds the statements for `query` to the caller's batch. Pass the return value and the batch's
+  // results to read_candidates().
   Found add_questions(postgres::Batch& batch, const Question& question) const;
   static std::vector<Candidate> read_found(const std::vector<postgres::Result>& results,
                                            Found places);
 
-  // The most bought books that can be sold, for who has bought nothing yet.
+  // Returns the in-stock books with the most buyers. This is the cold-start fallback.
   absl::StatusOr<std::vector<Suggestion>> popular(const std::vector<std::string>& excluded,
                                                   size_t limit, base::Deadline deadline);
-  // Those of the books that can be sold now.
+  // Returns the subset of `book_ids` that is in stock.
   absl::StatusOr<std::set<std::string>> sellable(const std::vector<std::string>& book_ids,
                                                  base::Deadline deadline);
 
@@ -84,7 +90,7 @@ class PurchaseStore {
   const CoPurchaseRule rule_;
 };
 
-// One list of the candidates of both, each book once, with all that either knows of it.
+// Merges two candidate lists by book id, combining the data that each has for a book.
 std::vector<Candidate> merge(std::vector<Candidate> some, std::vector<Candidate> others);
 
 }  // namespace bookstore::suggestions

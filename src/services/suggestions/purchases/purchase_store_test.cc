@@ -1,4 +1,4 @@
-// Completed orders in, counts and suggestions out, over a real database.
+// Tests purchase counting and the resulting recommendations against a real database.
 #include "suggestions/purchases/purchase_store.h"
 
 #include <gmock/gmock.h>
@@ -60,7 +60,7 @@ class Purchases : public testing::Test {
     while (true) {
       const auto progress = purchases_->count_next(batch, deadline());
       ASSERT_TRUE(progress.ok()) << progress.status();
-      // Another test's transaction on the same server may keep an order back for a moment.
+      // Another test's transaction on the same server can briefly hold back an order.
       if (!progress->more && !progress->held_back) return;
       std::this_thread::yield();
     }
@@ -85,7 +85,7 @@ class Purchases : public testing::Test {
   std::optional<Recommender> recommender_;
 };
 
-TEST_F(Purchases, WhatFiveCustomersBoughtTogetherIsSuggestedWithTheirNumber) {
+TEST_F(Purchases, PairIsRecommendedFromFiveBuyers) {
   put({"dune", "Dune", {"Frank Herbert"}, {"sand"}, ""});
   put({"emma", "Emma", {"Jane Austen"}, {"romance"}, ""});
   index("dune", TestCatalogue::direction(0));
@@ -93,8 +93,8 @@ TEST_F(Purchases, WhatFiveCustomersBoughtTogetherIsSuggestedWithTheirNumber) {
     orders_->complete(TestOrders::customer(n), email(n), {"dune", "emma"});
   }
   count_all();
-  EXPECT_THAT(ask({.books = {"dune"}, .limit = 3}), IsEmpty()) << "four are too few to be shown";
-  // The fifth buys them one by one.
+  EXPECT_THAT(ask({.books = {"dune"}, .limit = 3}), IsEmpty()) << "four buyers are below the threshold";
+  // The fifth customer buys the books in separate orders.
   orders_->complete(TestOrders::customer(5), email(5), {"emma"});
   orders_->complete(TestOrders::customer(5), email(5), {"dune"});
   count_all();
@@ -104,7 +104,7 @@ TEST_F(Purchases, WhatFiveCustomersBoughtTogetherIsSuggestedWithTheirNumber) {
   EXPECT_THAT(ask({.books = {"dune"}, .limit = 3}), IsEmpty());
 }
 
-TEST_F(Purchases, TheAuthorsOfACartAreAskedForTheirOtherBooks) {
+TEST_F(Purchases, RecommendsOtherBooksByCartAuthors) {
   put({"dune", "Dune", {"Frank Herbert"}, {}, ""});
   put({"santaroga", "The Santaroga Barrier", {"Frank Herbert", "Somebody"}, {}, ""});
   put({"whipping", "Whipping Star", {"Frank Herbert"}, {}, ""});
@@ -117,7 +117,7 @@ TEST_F(Purchases, TheAuthorsOfACartAreAskedForTheirOtherBooks) {
                           "santaroga: by Frank Herbert, like Dune"));
 }
 
-TEST_F(Purchases, WhatSellsNowComesBeforeWhatSoldLongAgo) {
+TEST_F(Purchases, RecentSalesOutrankOldSales) {
   for (const char* id : {"old", "new", "rare", "mine"})
     put({id, id, {"by " + std::string(id)}, {}, ""});
   index("mine", TestCatalogue::direction(0));
@@ -130,15 +130,15 @@ TEST_F(Purchases, WhatSellsNowComesBeforeWhatSoldLongAgo) {
   EXPECT_THAT(
       reasons(ask({.customer_id = TestOrders::customer(20), .by_history = true, .limit = 5})),
       ElementsAre("new: bought by 5 customers", "old: bought by 9 customers"));
-  // As the same function here says.
+  // The stored demand agrees with the C++ formula.
   const auto rows =
       sql("SELECT demand, extract(epoch FROM now())::float8 / 604800 AS week "
           "FROM suggestions.book_buyers WHERE book_id = 'new'");
   EXPECT_NEAR(buyers_now(rows[0].real("demand"), rows[0].real("week")), 5, 0.01);
-  EXPECT_THAT(ask({.books = {"mine"}, .limit = 5}), IsEmpty()) << "a page is not for bestsellers";
+  EXPECT_THAT(ask({.books = {"mine"}, .limit = 5}), IsEmpty()) << "trending books must not appear on a book's page";
 }
 
-TEST_F(Purchases, ACustomerWhoseBooksHaveLeftTheShopIsShownWhatSells) {
+TEST_F(Purchases, CustomerWithOnlyDeletedBooksGetsTrendingBooks) {
   put({"dune", "Dune", {"Frank Herbert"}, {}, ""});
   put({"gone", "Gone", {"Somebody"}, {}, ""});
   orders_->complete(TestOrders::customer(20), email(20), {"gone"});
@@ -153,7 +153,7 @@ TEST_F(Purchases, ACustomerWhoseBooksHaveLeftTheShopIsShownWhatSells) {
   EXPECT_THAT(reasons(ask(his)), ElementsAre("dune: bought by 5 customers"));
 }
 
-TEST_F(Purchases, OneShopperMovesNoPairHoweverOften) {
+TEST_F(Purchases, RepeatPurchasesByOneShopperCountOnce) {
   put({"dune", "Dune", {"Frank Herbert"}, {}, ""});
   put({"emma", "Emma", {"Jane Austen"}, {}, ""});
   for (int n = 1; n <= 10; ++n) {
@@ -166,14 +166,14 @@ TEST_F(Purchases, OneShopperMovesNoPairHoweverOften) {
   EXPECT_EQ(sql("SELECT FROM suggestions.neighbour").rows(), 0u);
 }
 
-TEST_F(Purchases, HistoryIsWhatCameWithTheTokenAndNeverTheAddressAlone) {
+TEST_F(Purchases, HistoryIsKeyedByCustomerIdNotEmail) {
   put({"dune", "Dune", {"Frank Herbert"}, {"sand"}, ""});
   put({"emma", "Emma", {"Jane Austen"}, {"romance"}, ""});
   index("dune", TestCatalogue::direction(0));
   for (int n = 1; n <= 6; ++n) {
     orders_->complete(TestOrders::customer(n), email(n), {"dune", "emma"});
   }
-  // The same address, no token: an id of its own.
+  // Without a token, the same e-mail address gets a new customer id.
   orders_->complete(TestOrders::customer(7), "seven@example.org", {"dune"});
   orders_->complete(TestOrders::customer(8), "seven@example.org", {"emma"});
   count_all();
@@ -182,13 +182,13 @@ TEST_F(Purchases, HistoryIsWhatCameWithTheTokenAndNeverTheAddressAlone) {
       ElementsAre("emma: because you bought Dune: 7 customers bought both"));
   EXPECT_THAT(ask({.customer_id = TestOrders::customer(1), .by_history = true, .limit = 3}),
               IsEmpty())
-      << "who has both is shown neither";
+      << "books that the customer owns must be excluded";
   EXPECT_THAT(
       reasons(ask({.customer_id = TestOrders::customer(99), .by_history = true, .limit = 3})),
       ElementsAre("dune: bought by 7 customers", "emma: bought by 7 customers"));
 }
 
-TEST_F(Purchases, AreCountedOnceAlsoWhenTheCursorIsSetBackOrTwoCountAtOnce) {
+TEST_F(Purchases, CountsOnceDespiteCursorResetOrConcurrentCounters) {
   put({"dune", "Dune", {"Frank Herbert"}, {}, ""});
   put({"emma", "Emma", {"Jane Austen"}, {}, ""});
   for (int n = 1; n <= 20; ++n) {
@@ -211,7 +211,7 @@ TEST_F(Purchases, AreCountedOnceAlsoWhenTheCursorIsSetBackOrTwoCountAtOnce) {
   EXPECT_EQ(sql("SELECT buyers FROM suggestions.pair_buyers")[0].int64("buyers"), 20);
 }
 
-TEST_F(Purchases, AnOrderThatCommitsLateIsNotPassedOver) {
+TEST_F(Purchases, HoldsBackOrderWhileOlderTransactionIsOpen) {
   put({"dune", "Dune", {"Frank Herbert"}, {}, ""});
   auto early = TestDatabase::shared().pool().acquire(deadline());
   ASSERT_TRUE(early.ok());
@@ -219,14 +219,14 @@ TEST_F(Purchases, AnOrderThatCommitsLateIsNotPassedOver) {
   orders_->complete(TestOrders::customer(1), email(1), {"dune"});
   const auto progress = purchases_->count_next(10, deadline());
   ASSERT_TRUE(progress.ok()) << progress.status();
-  EXPECT_EQ(progress->orders, 0u) << "one before it may still be completed";
+  EXPECT_EQ(progress->orders, 0u) << "the older transaction could still complete an order";
   EXPECT_TRUE(progress->held_back);
   ASSERT_TRUE((*early)->run("COMMIT", deadline()).ok());
   count_all();
   EXPECT_EQ(sql("SELECT buyers FROM suggestions.book_buyers")[0].int64("buyers"), 1);
 }
 
-TEST_F(Purchases, TheScoreInTheDatabaseIsTheOneHere) {
+TEST_F(Purchases, SqlScoreMatchesCppScore) {
   base::SeededRandom random(1);
   for (int i = 0; i < 200; ++i) {
     const auto pair = static_cast<int64_t>(1 + random.below(50));
@@ -240,8 +240,8 @@ TEST_F(Purchases, TheScoreInTheDatabaseIsTheOneHere) {
   }
 }
 
-// However the orders fall into batches: here each is one of its own.
-TEST_F(Purchases, ABookKeepsItsBestNeighbours) {
+// Counts one order per batch, to check that trimming does not depend on batch boundaries.
+TEST_F(Purchases, TrimmingKeepsBestNeighbours) {
   put({"dune", "Dune", {"Frank Herbert"}, {}, ""});
   const CoPurchaseRule rule{.buyers_min = 1, .neighbours_max = 3};
   PurchaseStore store(TestDatabase::shared().pool(), rule);
@@ -267,7 +267,7 @@ TEST_F(Purchases, ABookKeepsItsBestNeighbours) {
   EXPECT_THAT(kept, ElementsAre("b4", "b5", "b6"));
 }
 
-TEST_F(Purchases, TheFollowerHearsOfAnOrderThatIsCompleted) {
+TEST_F(Purchases, FollowerCountsOrderOnNotification) {
   put({"dune", "Dune", {"Frank Herbert"}, {}, ""});
   telemetry::Registry metrics;
   const base::SystemClock clock;
@@ -277,7 +277,7 @@ TEST_F(Purchases, TheFollowerHearsOfAnOrderThatIsCompleted) {
   const base::Deadline within = base::Deadline::after(clock, 20'000);
   while (!follower.behind().empty() && !within.passed(clock)) std::this_thread::yield();
   ASSERT_EQ(follower.behind(), "");
-  // From here on only the event can tell it: its own next look is a minute away.
+  // The next poll is a minute away, so only the notification can wake the follower.
   orders_->complete(TestOrders::customer(1), email(1), {"dune"});
   while (sql("SELECT FROM suggestions.book_buyers").empty() && !within.passed(clock)) {
     std::this_thread::sleep_for(std::chrono::milliseconds(5));
@@ -285,9 +285,9 @@ TEST_F(Purchases, TheFollowerHearsOfAnOrderThatIsCompleted) {
   EXPECT_EQ(sql("SELECT FROM suggestions.book_buyers").rows(), 1u);
 }
 
-// --- Every reason is true ------------------------------------------------------------------------
+// --- Correctness of reasons ----------------------------------------------------------------------
 
-// The orders of a random history and what a suspicious reader can find out from them alone.
+// A random order history. Recomputes buyer counts independently of the code under test.
 struct History {
   struct Order {
     std::string id, customer_id, email;
@@ -295,8 +295,8 @@ struct History {
   };
   std::vector<Order> orders;
 
-  // Who is who: an order belongs to the buyer of an earlier one with its customer id, else with its
-  // address, else to a new one.
+  // Returns each buyer's books. An order belongs to the buyer of an earlier order with the same
+  // customer id, or else with the same e-mail address, or else to a new buyer.
   std::map<std::string, std::set<std::string>> shelves() const {
     std::map<std::string, std::string> known;
     std::map<std::string, std::set<std::string>> shelves;
@@ -332,7 +332,7 @@ bool has(const std::vector<std::string>& list, const std::string& item) {
   return std::find(list.begin(), list.end(), item) != list.end();
 }
 
-TEST_F(Purchases, EveryReasonOfEverySuggestionIsTrueOfTheOrdersAndTheCatalogue) {
+TEST_F(Purchases, ReasonsMatchOrdersAndCatalogueForRandomHistories) {
   size_t together = 0, because = 0, similar = 0, popular = 0, by_author = 0, next_volume = 0;
   for (uint64_t seed = 1; seed <= 12; ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
@@ -363,7 +363,7 @@ TEST_F(Purchases, EveryReasonOfEverySuggestionIsTrueOfTheOrdersAndTheCatalogue) 
     for (int i = 0; i < 45; ++i) {
       History::Order order{"", TestOrders::customer(number(18)), email(number(18)), {}};
       for (int b = 1 + number(3); b > 0; --b) {
-        // The first books are in most orders, so that pairs reach their five buyers.
+        // Favours the first four books, so that some pairs reach five buyers.
         const std::string& book = ids[static_cast<size_t>(number(2) == 0 ? number(4) : number(14))];
         if (!has(order.books, book)) order.books.push_back(book);
       }
@@ -431,7 +431,7 @@ TEST_F(Purchases, EveryReasonOfEverySuggestionIsTrueOfTheOrdersAndTheCatalogue) 
       }
     }
   }
-  // The histories are such that every kind was put to the question.
+  // The histories must have exercised every kind of reason.
   EXPECT_GT(together, 10u);
   EXPECT_GT(because, 10u);
   EXPECT_GT(similar, 10u);

@@ -10,51 +10,53 @@
 
 namespace bookstore::suggestions {
 
-// Which books the same people buy: item-to-item co-purchase, counted by different buyers, so that
-// nobody moves a pair by buying again.
+// Item-to-item collaborative filtering on purchases. Counts distinct buyers, so repeat purchases do
+// not raise a pair's score. Pure; PurchaseStore persists the counts.
 
 struct CoPurchaseRule {
-  double shrinkage = 3;         // the larger, the less pairs of few buyers count
-  double damping = 0.0;         // of a neighbour that everybody buys: divided by buyers^damping
-  int64_t buyers_min = 5;       // of a pair that is used and shown
-  size_t neighbours_max = 100;  // of a book
-  // A buyer of more books (a library) says nothing about taste: beyond it a new book of theirs
-  // counts for itself and in no pair.
+  double shrinkage = 3;  // Higher values discount pairs with few buyers more.
+  double damping = 0.0;  // Popularity damping: divides by (neighbour's buyers)^damping.
+  int64_t buyers_min = 5;  // Minimum support: pairs with fewer buyers are not used.
+  size_t neighbours_max = 100;  // Neighbours stored per book.
+  // Bulk buyers such as libraries carry little information about taste. Beyond this many books, a
+  // buyer's purchase counts for the book but not for any pair.
   size_t books_paired_max = 200;
 };
 
-// Cosine of two books as sets of buyers, shrunk where few know both, damped where many know the
-// neighbour (Linden et al. 2003; Sarwar et al. 2001). All numbers are positive.
+// Returns the cosine similarity of two books' buyer sets, with shrinkage and popularity damping
+// (Linden et al. 2003; Sarwar et al. 2001). `pair`, `book` and `neighbour` are the buyer counts of
+// both books and of each, and must be positive.
 double co_purchase_score(int64_t pair, int64_t book, int64_t neighbour, const CoPurchaseRule& rule);
 
-// A completed order, with the two names of its buyer: the customer id ("" when there was none) and
-// the HMAC of the e-mail.
+// A completed order. Its buyer has two aliases: the customer id (empty if there was none) and
+// `customer_key`, the HMAC of the e-mail address.
 struct Purchase {
   std::string order_id;
   std::string customer_id;
   std::string customer_key;
   std::vector<std::string> book_ids;
-  double week = 0;  // since 1970, when it was ordered
+  double week = 0;  // Order time in weeks since the Unix epoch.
 };
 
-// Buyers by name. One buyer is everybody who came under a name that is known; two buyers who turn
-// out to be one stay two, as they were counted.
+// Maps an alias to a buyer id. Orders that share a known alias have the same buyer. Two existing
+// buyers are never merged, because their purchases have already been counted.
 using BuyerNames = std::map<std::string, std::string>;
-// The buyer of an order, called after their first one; adds what names are new. The customer id
-// decides where both are known.
+// Returns the order's buyer id, which is the id of that buyer's first order, and records new
+// aliases. If both aliases are known, the customer id takes precedence.
 std::string buyer_of(const Purchase& purchase, BuyerNames& names);
 
-// What different buyers have.
+// Maps a buyer id to the books that the buyer has bought.
 using Shelves = std::map<std::string, std::set<std::string>>;
-using Pair = std::pair<std::string, std::string>;  // the smaller id first
+using Pair = std::pair<std::string, std::string>;  // The smaller book id comes first.
 
-// What a batch of orders adds to the counts. Orders that were counted before add nothing.
+// The increments that a batch of orders causes. Orders that were already counted add nothing.
 struct Growth {
-  std::map<std::string, int64_t> buyers;  // by book
-  std::map<std::string, double> demand;   // of these buyers (demand.h)
+  std::map<std::string, int64_t> buyers;  // New buyers per book.
+  std::map<std::string, double> demand;  // Demand of those buyers (demand.h).
   std::map<Pair, int64_t> pairs;
 };
-// In the order given; `shelves` has what their buyers had before, and afterwards all they have.
+// Counts `purchases` in order. `books_by_buyer` must hold the earlier purchases of their buyers.
+// Updates it and `aliases` in place.
 Growth count(const std::vector<Purchase>& purchases, BuyerNames& names, Shelves& shelves,
              const CoPurchaseRule& rule);
 

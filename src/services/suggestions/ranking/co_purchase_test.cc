@@ -11,7 +11,7 @@
 namespace bookstore::suggestions {
 namespace {
 
-// Few names and books, so that shoppers and pairs meet often.
+// Draws from few aliases and books, so that buyers and pairs repeat often.
 Purchase any_purchase(int number) {
   const auto one_of = [](const char* kind, int bound) {
     return kind + std::to_string(*rc::gen::inRange(0, bound));
@@ -28,14 +28,14 @@ Purchase any_purchase(int number) {
   return purchase;
 }
 
-TEST(Demand, IsTheNumberOfBuyersWhoCountForLessAsTimeGoesBy) {
+TEST(Demand, DecaysExponentiallyWithPurchaseAge) {
   const double now = 3'000, week_before = 2'999, long_ago = now - 10 * kFadingWeeks;
   EXPECT_NEAR(buyers_now(demand_of(now), now), 1, 1e-9);
   EXPECT_NEAR(buyers_now(demand_of(now - kFadingWeeks), now), std::exp(-1), 1e-9);
   const double two = both_demands(demand_of(now), demand_of(week_before));
   EXPECT_NEAR(buyers_now(two, now), 1 + std::exp(-1 / kFadingWeeks), 1e-9);
   EXPECT_EQ(two, both_demands(demand_of(week_before), demand_of(now)));
-  // Nobody who came long ago outweighs who comes now, and the order never changes with time.
+  // Two old purchases rank below one recent purchase, whenever they are compared.
   EXPECT_LT(both_demands(demand_of(long_ago), demand_of(long_ago)), demand_of(now));
 }
 
@@ -46,7 +46,7 @@ std::vector<Purchase> any_purchases() {
   return purchases;
 }
 
-// What the shelves say after all: who has both.
+// Returns the number of buyers of each pair, computed directly from each buyer's books.
 std::map<Pair, int64_t> pairs_of(const Shelves& shelves) {
   std::map<Pair, int64_t> pairs;
   for (const auto& [buyer, shelf] : shelves) {
@@ -57,7 +57,7 @@ std::map<Pair, int64_t> pairs_of(const Shelves& shelves) {
   return pairs;
 }
 
-RC_GTEST_PROP(CoPurchase, CountsDifferentBuyersInWhateverBatchesTheOrdersCome, ()) {
+RC_GTEST_PROP(CoPurchase, CountsDistinctBuyersRegardlessOfBatching, ()) {
   const auto purchases = any_purchases();
   BuyerNames names;
   Shelves shelves;
@@ -80,7 +80,7 @@ RC_GTEST_PROP(CoPurchase, CountsDifferentBuyersInWhateverBatchesTheOrdersCome, (
   }
 }
 
-RC_GTEST_PROP(CoPurchase, OrdersThatWereCountedAddNothing, ()) {
+RC_GTEST_PROP(CoPurchase, CountingIsIdempotent, ()) {
   const auto purchases = any_purchases();
   BuyerNames names;
   Shelves shelves;
@@ -90,7 +90,7 @@ RC_GTEST_PROP(CoPurchase, OrdersThatWereCountedAddNothing, ()) {
   RC_ASSERT(again.pairs.empty());
 }
 
-RC_GTEST_PROP(CoPurchase, NobodyCountsMoreOftenThanTheyHaveNames, ()) {
+RC_GTEST_PROP(CoPurchase, BuyerCountNeverExceedsDistinctAliases, ()) {
   const auto purchases = any_purchases();
   BuyerNames names;
   Shelves shelves;
@@ -109,7 +109,7 @@ RC_GTEST_PROP(CoPurchase, NobodyCountsMoreOftenThanTheyHaveNames, ()) {
   if (without_id == 0) RC_ASSERT(shelves.size() <= customers.size());
 }
 
-TEST(CoPurchase, OneShopperIsOneBuyerWithoutTheTokenAndWithAnotherAddress) {
+TEST(CoPurchase, LinksOrdersByCustomerIdOrEmail) {
   BuyerNames names;
   EXPECT_EQ(buyer_of({"o1", "token", "mail", {}}, names), "o1");
   EXPECT_EQ(buyer_of({"o2", "", "mail", {}}, names), "o1");
@@ -119,7 +119,7 @@ TEST(CoPurchase, OneShopperIsOneBuyerWithoutTheTokenAndWithAnotherAddress) {
   EXPECT_EQ(buyer_of({"o6", "stranger", "other mail", {}}, names), "o6");
 }
 
-TEST(CoPurchase, ALibraryMovesNoPairAfterItsFirstBooks) {
+TEST(CoPurchase, BulkBuyerAddsNoPairsBeyondLimit) {
   CoPurchaseRule rule;
   rule.books_paired_max = 2;
   BuyerNames names;
@@ -129,7 +129,7 @@ TEST(CoPurchase, ALibraryMovesNoPairAfterItsFirstBooks) {
   EXPECT_EQ(growth.buyers.size(), 4u);
 }
 
-TEST(CoPurchase, TheScoreIsTheCosineShrunkAndDamped) {
+TEST(CoPurchase, ScoreIsCosineWithShrinkageAndDamping) {
   CoPurchaseRule plain;
   plain.shrinkage = 0;
   plain.damping = 0;

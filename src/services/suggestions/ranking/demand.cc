@@ -9,7 +9,7 @@ double demand_of(double week) {
   return week / kFadingWeeks;
 }
 
-// The larger one is taken out first: the sum itself would not fit.
+// Factors out the larger term to avoid overflow.
 double both_demands(double a, double b) {
   return std::max(a, b) + std::log1p(std::exp(-std::abs(a - b)));
 }

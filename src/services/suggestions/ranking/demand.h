@@ -2,19 +2,19 @@
 
 namespace bookstore::suggestions {
 
-// How well a book sells now: its buyers, each of whom counts for less as time goes by, by a factor
-// of e in kFadingWeeks.
+// Demand is a book's time-decayed number of buyers, used to rank trending books. A purchase loses
+// weight by a factor of e every kDecayWeeks.
 //
-// It is kept as log(sum(exp(week / kFadingWeeks))) over its buyers, with weeks counted from any
-// fixed day (forward decay: Cormode et al., 2009). That number changes with a purchase only, never
-// with time, so that nothing has to be brought up to date and an index can hold its order.
+// It is stored as log(sum(exp(week / kDecayWeeks))) over the buyers, with weeks counted from a
+// fixed date (forward decay; Cormode et al., 2009). This value changes only on a purchase, so it
+// needs no periodic update and can be indexed.
 inline constexpr double kFadingWeeks = 8;
 
-// The demand of one buyer who came in `week`.
+// Returns the demand of a single purchase in `week`.
 double demand_of(double week);
-// Of the buyers of both together.
+// Returns the demand of two disjoint sets of buyers combined (log-sum-exp).
 double both_demands(double a, double b);
-// How many buyers of this very moment it is worth.
+// Converts `demand` to the equivalent number of buyers in `week`.
 double buyers_now(double demand, double week);
 
 }  // namespace bookstore::suggestions

@@ -22,7 +22,8 @@ size_t share_of(size_t limit, double share) {
   return std::max<size_t>(1, static_cast<size_t>(std::ceil(static_cast<double>(limit) * share)));
 }
 
-// May `book` join the chosen ones?
+// Returns true if `book` is within the author and series limits and is not an edition of a chosen
+// book.
 bool has_room(const Book& book, const std::vector<const Book*>& chosen, size_t author_max,
               size_t series_max) {
   for (const std::string& author : book.authors) {
@@ -55,7 +56,7 @@ std::vector<size_t> choose_diverse(const std::vector<Scored>& candidates, size_t
                                    const DiversityRule& rule) {
   const size_t author_max = share_of(limit, rule.author_share);
   const size_t series_max = share_of(limit, rule.series_share);
-  std::vector<double> nearest(candidates.size(), 0);  // likeness to the most alike chosen one
+  std::vector<double> nearest(candidates.size(), 0);  // Highest similarity to a chosen book.
   std::vector<bool> gone(candidates.size(), false);
   std::vector<size_t> chosen;
   std::vector<const Book*> books;

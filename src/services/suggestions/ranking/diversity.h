@@ -7,17 +7,18 @@
 
 namespace bookstore::suggestions {
 
-// How a list is kept from showing one book twenty times.
+// Parameters of the diversity re-ranking, the last stage of rank().
 struct DiversityRule {
-  // 1: by score alone; 0: by difference alone (lambda of Carbonell and Goldstein, 1998).
+  // Lambda of maximal marginal relevance (Carbonell and Goldstein, 1998). 1 uses only the score; 0
+  // uses only diversity.
   double relevance = 0.95;
-  // Books of one author, and of one series, in a list of `limit`: at least one.
+  // Maximum fraction of the list per author and per series, rounded up to at least one book.
   double author_share = 0.25;
   double series_share = 0.2;
 };
 
-// How much two books look alike on a shelf, 0..1: half for a shared author, half for the share of
-// their subjects that both have.
+// Returns a similarity in 0..1: 0.5 for a shared author, plus 0.5 times the Jaccard index of the
+// subjects.
 double likeness(const Book& a, const Book& b);
 
 struct Scored {
@@ -25,11 +26,12 @@ struct Scored {
   double score = 0;  // 0..1
 };
 
-// At most `limit` places in `candidates`, chosen one by one by maximal marginal relevance: each
-// next one is what is best by relevance * score - (1 - relevance) * likeness to the nearest chosen
-// one. Another edition of a chosen book is left out, and so is one whose author or series has its
-// share already, even when the list stays shorter. The earlier of two equal ones wins. The result
-// is in the order of choice.
+// Selects up to `limit` candidates by maximal marginal relevance and returns their indices in
+// selection order. Each step takes the candidate that maximises relevance * score - (1 - relevance)
+// * (highest metadata_similarity() to a selected book). Ties go to the earlier candidate.
+//
+// Skips other editions of selected books, and books whose author or series has reached its share,
+// even if the list stays shorter than `limit`.
 std::vector<size_t> choose_diverse(const std::vector<Scored>& candidates, size_t limit,
                                    const DiversityRule& rule);
 

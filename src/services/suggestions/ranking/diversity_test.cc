@@ -12,7 +12,7 @@
 namespace bookstore::suggestions {
 namespace {
 
-TEST(Series, AreReadFromTheEndOfATitle) {
+TEST(Series, ParsesSeriesFromTitleSuffix) {
   EXPECT_EQ(series_of("Caliban's War (The Expanse, #2)"), "the expanse");
   EXPECT_EQ(series_of("Leviathan Wakes (The Expanse Book 1)"), "the expanse");
   EXPECT_EQ(series_of("Berserk, Vol. 3"), "berserk");
@@ -24,7 +24,7 @@ TEST(Series, AreReadFromTheEndOfATitle) {
   }
 }
 
-TEST(Series, AVolumeIsTheNextOneOnlyOfItsOwnSeriesAndAuthor) {
+TEST(Series, NextVolumeRequiresSameSeriesAndAuthor) {
   const auto next = [](const std::string& title, const std::string& other,
                        const std::string& author = "A") {
     return is_next_volume({"1", title, {"A"}, {}, ""}, {"2", other, {author}, {}, ""});
@@ -37,11 +37,11 @@ TEST(Series, AVolumeIsTheNextOneOnlyOfItsOwnSeriesAndAuthor) {
   EXPECT_FALSE(next("Berserk 1", "Berserk 2"));
   EXPECT_FALSE(next("Berserk 2", "Saga 1"));
   EXPECT_FALSE(next("Berserk 2", "Berserk 1", "B"));
-  EXPECT_FALSE(next("Henry V", "Henry IV")) << "kings are no volumes";
+  EXPECT_FALSE(next("Henry V", "Henry IV")) << "regnal numbers are not volume numbers";
   EXPECT_FALSE(next("Dune Messiah", "Dune"));
 }
 
-TEST(Series, AVolumeBelongsToItsNameOrToItsAuthorsBeginning) {
+TEST(Series, MatchesBySeriesNameOrByAuthorAndTitlePrefix) {
   const Book stone{"1", "Harry Potter and the Philosopher's Stone", {"J. K. Rowling"}, {}, ""};
   const Book chamber{"2", "Harry Potter and the Chamber of Secrets", {"J. K. Rowling"}, {}, ""};
   const Book parody{"3", "Harry Potter and the Chamber Pot", {"Somebody"}, {}, ""};
@@ -51,14 +51,14 @@ TEST(Series, AVolumeBelongsToItsNameOrToItsAuthorsBeginning) {
       same_series({"4", "Saga, Vol. 1", {"A"}, {}, ""}, {"5", "Saga, Vol. 2", {"B"}, {}, ""}));
 }
 
-TEST(Diversity, LikenessIsHalfAuthorHalfSubjects) {
+TEST(Diversity, SimilarityWeightsAuthorAndSubjectsEqually) {
   const Book a{"a", "A", {"X"}, {"sea", "war"}, ""};
   EXPECT_DOUBLE_EQ(likeness(a, {"b", "B", {"X"}, {"War", "Sea"}, ""}), 1);
   EXPECT_DOUBLE_EQ(likeness(a, {"b", "B", {"Y"}, {"war", "love"}, ""}), 0.5 / 3);
   EXPECT_DOUBLE_EQ(likeness(a, {"b", "B", {"Y"}, {}, ""}), 0);
 }
 
-TEST(Diversity, ADifferentBookIsPreferredToTheSameAgain) {
+TEST(Diversity, PrefersDissimilarBookAtLowRelevanceWeight) {
   const Book first{"a", "A", {"X"}, {"sea"}, ""};
   const Book again{"b", "B", {"Y"}, {"sea"}, ""};
   const Book other{"c", "C", {"Z"}, {"love"}, ""};
@@ -69,7 +69,7 @@ TEST(Diversity, ADifferentBookIsPreferredToTheSameAgain) {
   EXPECT_EQ(choose_diverse(candidates, 2, rule), (std::vector<size_t>{0, 1}));
 }
 
-RC_GTEST_PROP(Diversity, NoAuthorAndNoSeriesHasMoreThanItsShare, ()) {
+RC_GTEST_PROP(Diversity, RespectsAuthorAndSeriesLimits, ()) {
   std::vector<Book> books;
   const int number = *rc::gen::inRange(0, 40);
   for (int i = 0; i < number; ++i) {
@@ -93,7 +93,7 @@ RC_GTEST_PROP(Diversity, NoAuthorAndNoSeriesHasMoreThanItsShare, ()) {
     RC_ASSERT(++authors[books[place].authors[0]] <= author_max);
     RC_ASSERT(++series[series_of(books[place].title)] <= series_max);
   }
-  // The best one is always there: diversity begins with the second.
+  // The top-scoring candidate is always selected first.
   if (!chosen.empty()) {
     for (const Scored& candidate : candidates) {
       RC_ASSERT(candidate.score <= candidates[chosen[0]].score);

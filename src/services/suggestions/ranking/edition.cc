@@ -12,8 +12,8 @@ namespace {
 
 using Words = std::vector<std::string>;
 
-// Words that name an edition by themselves, and those that only stand beside them: "Deluxe
-// Edition", "50th Anniversary Edition", "A Novel".
+// kEditions lists the words that denote an edition. kEditionModifiers lists the words that qualify
+// them, as in "Deluxe Edition", "50th Anniversary Edition" or "A Novel".
 constexpr std::array<std::string_view, 14> kEditions = {
     "audiobook", "ausgabe", "auflage",  "ebook",     "ed",        "edicion",   "edition",
     "edizione",  "edn",     "hardback", "hardcover", "paperback", "softcover", "taschenbuch"};
@@ -43,7 +43,7 @@ bool begins_with_digit(const std::string& word) {
   return word[0] >= '0' && word[0] <= '9';
 }
 
-// "50th", not "50".
+// True for "50th" but not for "50".
 bool is_ordinal(const std::string& word) {
   return begins_with_digit(word) && (word.back() < '0' || word.back() > '9');
 }
@@ -80,7 +80,8 @@ Words split_words(std::u32string_view text) {
   return words;
 }
 
-// "The Hobbit Illustrated Edition": what stands before the edition's name belongs to it.
+// Removes a trailing edition word and the modifiers before it, as in "The Hobbit Illustrated
+// Edition". Clears `words` if it has no other words.
 void drop_edition(Words& words) {
   if (std::all_of(words.begin(), words.end(), [](const std::string& word) {
         return names_edition(word) || stands_beside(word);
@@ -93,7 +94,7 @@ void drop_edition(Words& words) {
     words.pop_back();
 }
 
-// Where the subtitle begins, and how long what parts it from the title is.
+// Returns the position and length of the first subtitle separator, or {text.size(), 0}.
 std::pair<size_t, size_t> find_subtitle(std::u32string_view text) {
   std::pair<size_t, size_t> first = {text.size(), 0};
   for (const std::u32string_view mark : {U":", U";", U" - ", U" \u2013 ", U" \u2014 ", U", or "}) {
@@ -103,8 +104,8 @@ std::pair<size_t, size_t> find_subtitle(std::u32string_view text) {
   return first;
 }
 
-// Takes brackets out: "(The Expanse, #2)", "(Penguin Classics)". Those that are a volume's number
-// alone stay.
+// Removes bracketed text such as "(The Expanse, #2)" and "(Penguin Classics)". Keeps the contents
+// if they start with a volume word or number, as in "(Volume 2)".
 std::u32string without_brackets(std::u32string text) {
   for (;;) {
     const size_t open = text.find_first_of(U"([");

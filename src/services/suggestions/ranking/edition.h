@@ -7,19 +7,22 @@
 
 namespace bookstore::suggestions {
 
-// What a title and its authors say of the work that a book is an edition of: the catalogue has no
-// such field, and a paperback and a hardback are two books to it.
+// Normalised identity of the work that a book is an edition of, derived from its title and authors.
+// The catalogue has no such field and lists a paperback and a hardback as separate books. Used to
+// avoid recommending another edition of the same work.
 struct Work {
-  std::vector<std::string> title;  // its words without an article, what names an edition, a series
-  std::vector<std::string> subtitle;  // the same of what stands after ':', ';', a dash or ", or "
-  std::vector<std::string> names;     // of its authors, word by word
+  // Words of the title, without leading article, edition or series.
+  std::vector<std::string> title;
+  // Words after ':', ';', a dash or ", or ", without the edition.
+  std::vector<std::string> subtitle;
+  std::vector<std::string> names;  // Words of the authors' names.
 };
 
 Work work_of(const Book& book);
 
-// Nobody wants the second when they have the first: "The Hobbit" and "The Hobbit: Illustrated
-// Edition", "Moby Dick" and "Moby-Dick; or, The Whale", "Der Hobbit". Volumes of a series are
-// different works; so are translations whose titles have nothing in common.
+// Returns true if both are editions of one work. For example, "The Hobbit" matches "The Hobbit:
+// Illustrated Edition" and "Der Hobbit", and "Moby Dick" matches "Moby-Dick; or, The Whale".
+// Volumes of a series do not match, nor do translations with different titles.
 bool same_work(const Work& a, const Work& b);
 
 }  // namespace bookstore::suggestions

@@ -13,7 +13,7 @@ bool same(const std::string& a, const std::string& b, const std::string& author 
   return same_work(one, two);
 }
 
-TEST(Edition, ABookInAnotherDressIsTheSameWork) {
+TEST(Edition, EditionsOfOneTitleAreSameWork) {
   for (const auto& [a, b] : std::initializer_list<std::pair<const char*, const char*>>{
            {"Watership Down", "Watership Down"},
            {"Watership Down", "Watership Down: 50th Anniversary Edition"},
@@ -31,7 +31,7 @@ TEST(Edition, ABookInAnotherDressIsTheSameWork) {
     EXPECT_TRUE(same(a, b)) << a << " / " << b;
 }
 
-TEST(Edition, VolumesOfASeriesAreDifferentWorks) {
+TEST(Edition, VolumesOfSeriesAreDifferentWorks) {
   for (const auto& [a, b] : std::initializer_list<std::pair<const char*, const char*>>{
            {"Berserk 3", "Berserk 4"},
            {"Berserk, Vol. 1", "Berserk, Vol. 2"},
@@ -46,12 +46,12 @@ TEST(Edition, VolumesOfASeriesAreDifferentWorks) {
     EXPECT_FALSE(same(a, b)) << a << " / " << b;
 }
 
-TEST(Edition, OneTitleOfTwoAuthorsAreTwoWorks) {
+TEST(Edition, SameTitleByDifferentAuthorsIsDifferentWork) {
   EXPECT_FALSE(same("Possession", "Possession", "A. S. Byatt", "Nicole Maggi"));
   EXPECT_TRUE(same("Possession", "Possession", "A. S. Byatt", "Byatt, A.S."));
 }
 
-TEST(Edition, NothingATitleCanBeIsAnError) {
+TEST(Edition, HandlesMalformedAndNonLatinTitles) {
   for (const char* title :
        {"", "()", "(", ")(", ":", "The", "A Novel", "Edition", "三体", "\xff", "[["})
     EXPECT_TRUE(!same(title, "Dune")) << title;

@@ -13,22 +13,22 @@
 namespace bookstore::suggestions {
 namespace {
 
-// Diversity chooses among the best by score: this many for each place, so that a list of
-// three costs little.
+// Diversity re-ranking considers only this many top candidates per requested result, so that short
+// lists are cheap.
 constexpr size_t kChoicePerPlace = 5;
 constexpr size_t kChoiceMin = 20;
 
-// Who signs so is nobody to come back to.
+// Placeholder names that do not count as a shared author.
 constexpr std::array<std::string_view, 3> kNobody = {"Anonymous", "Unknown", "Various"};
 
 using AnchorById = std::map<std::string_view, const Anchor*>;
 
-// What one source says for a candidate, and the anchor that says most of it.
+// The value of one signal for a candidate, and the anchor that contributed most to it.
 struct Vote {
-  double value = 0;                // 0: it says nothing
-  const Anchor* anchor = nullptr;  // none of kDemand
-  double most = 0;                 // of that anchor
-  int64_t buyers = 0;              // with that anchor
+  double value = 0;  // 0 if the signal is absent.
+  const Anchor* anchor = nullptr;  // Null for kDemand.
+  double most = 0;  // Contribution of `anchor`.
+  int64_t buyers = 0;  // Buyers of both the candidate and `anchor`.
 };
 
 enum Source { kPurchases, kVectors, kAuthors, kDemand, kSources };
@@ -36,7 +36,7 @@ enum Source { kPurchases, kVectors, kAuthors, kDemand, kSources };
 struct Judged {
   const Candidate* candidate = nullptr;
   std::array<Vote, kSources> votes;
-  std::array<double, kSources> parts = {};  // what each gives of the score
+  std::array<double, kSources> parts = {};  // Weighted contribution of each signal to the score.
 
   double score() const { return std::accumulate(parts.begin(), parts.end(), 0.0); }
   bool known() const {
@@ -48,7 +48,7 @@ double weight(const Anchor& anchor, const RankingRule& rule) {
   return anchor.owned ? rule.owned_weight : 1;
 }
 
-// Adds what `anchor` says, and remembers it if it says most; ids break ties.
+// Adds an anchor's contribution and tracks the largest contributor. Ties go to the smaller book id.
 void add(Vote& vote, const Anchor& anchor, double value, int64_t buyers = 0) {
   vote.value += value;
   const bool more = vote.anchor == nullptr || value > vote.most ||
@@ -82,7 +82,7 @@ Vote judge_purchases(const Candidate& candidate, const AnchorById& anchors,
   return vote;
 }
 
-// The anchors' authors: their anchors, and how the candidates among their books sell.
+// Computes the author signal. Call add_sales() for every candidate before calling score().
 class Authors {
  public:
   explicit Authors(const AnchorById& anchors) {
@@ -118,24 +118,24 @@ class Authors {
     std::vector<const Anchor*> anchors;
     double sales = 0;
   };
-  // What nobody has bought yet has a chance, too.
+  // Additive smoothing gives books without sales a nonzero share.
   static double sales(const Candidate& candidate) { return candidate.demand + 0.3; }
 
   std::map<std::string_view, Author> by_name_;
 };
 
-// The share of the best one's value, times the weight.
+// Sets each candidate's part for `source` to `weight` times its value relative to the best value.
 void add_part(std::vector<Judged>& all, Source source, double weight) {
   double best = 0;
   for (const Judged& judged : all) best = std::max(best, judged.votes[source].value);
   if (best <= 0) return;
-  // The quotient first: the best one's part is then exactly the weight, and parts of equal weight
-  // are equal. One rounded up by its last bit would give the reason.
+  // Divides first, so that the best candidate's part is exactly `weight` and equal weights tie
+  // exactly. Otherwise a rounding error could decide which reason is shown.
   for (Judged& judged : all) judged.parts[source] = weight * (judged.votes[source].value / best);
 }
 
 Reason reason_of(const Judged& judged) {
-  // The first of equal ones that says anything at all.
+  // Picks the largest part among the signals that are present. Ties go to the first.
   size_t source = kSources;
   for (size_t i = 0; i < kSources; ++i) {
     if (judged.votes[i].value <= 0) continue;
@@ -172,7 +172,7 @@ std::vector<Judged> judge(const AnchorById& anchors, const std::set<std::string>
     eligible.push_back(&candidate);
     authors.add_sales(candidate);
   }
-  // Whoever looks at a book or a cart wants what goes with it.
+  // Demand is ignored for a cart or a book's page, where only related books are wanted.
   const bool by_demand = std::all_of(anchors.begin(), anchors.end(),
                                      [](const auto& anchor) { return anchor.second->owned; });
   const double demand_weight = by_demand ? rule.demand_weight : 0;
@@ -205,7 +205,7 @@ std::vector<Suggestion> rank(const std::vector<Anchor>& anchors,
                              const std::vector<Candidate>& candidates, size_t limit,
                              const RankingRule& rule) {
   AnchorById by_id;
-  // A book that is in the cart again speaks for the cart.
+  // A past purchase that is also in the cart counts as a cart anchor.
   for (const Anchor& anchor : anchors) {
     const auto [place, inserted] = by_id.emplace(anchor.book.id, &anchor);
     if (!inserted && !anchor.owned) place->second = &anchor;
@@ -215,7 +215,7 @@ std::vector<Suggestion> rank(const std::vector<Anchor>& anchors,
   std::vector<Scored> scored;
   for (const Judged& one : judged) scored.push_back({&one.candidate->book, one.score()});
   std::vector<size_t> chosen = choose_diverse(scored, limit, rule.diversity);
-  std::sort(chosen.begin(), chosen.end());  // which ones, by diversity; in which order, by score
+  std::sort(chosen.begin(), chosen.end());  // Restores score order after the diversity selection.
   std::vector<Suggestion> result;
   for (const size_t place : chosen) {
     const Judged& one = judged[place];

@@ -31,7 +31,7 @@ std::vector<std::string> ids(const std::vector<Suggestion>& suggestions) {
   return result;
 }
 
-TEST(Ranking, TheNearestComeFirstAndTheLimitHolds) {
+TEST(Ranking, ReturnsNearestFirstUpToLimit) {
   const auto ranked = rank(carted({kDune}), {},
                            {candidate("far", {{"dune", 0.1}}), candidate("near", {{"dune", 0.9}}),
                             candidate("middle", {{"dune", 0.5}})},
@@ -39,13 +39,13 @@ TEST(Ranking, TheNearestComeFirstAndTheLimitHolds) {
   EXPECT_EQ(ids(ranked), (std::vector<std::string>{"near", "middle"}));
 }
 
-TEST(Ranking, NeverABookOfTheCartNorOneThatIsSoldOut) {
+TEST(Ranking, ExcludesCartAndSoldOutBooks) {
   Candidate sold_out = candidate("gone", {{"dune", 0.99}}, 0);
   Candidate in_cart{kDune, 5, {{"dune", 1.0}}, {}};
   EXPECT_TRUE(rank(carted({kDune}), {}, {sold_out, in_cart}, 10).empty());
 }
 
-TEST(Ranking, AnotherEditionOfWhatIsThereIsNoSuggestion) {
+TEST(Ranking, ExcludesOtherEditionsOfAnchorsAndResults) {
   const auto by_herbert = [](const std::string& id, const std::string& title) {
     return Candidate{{id, title, {"Frank Herbert"}, {}, ""}, 1, {{"dune", 0.9}}, {}};
   };
@@ -54,10 +54,10 @@ TEST(Ranking, AnotherEditionOfWhatIsThereIsNoSuggestion) {
       {by_herbert("paperback", "Dune"), by_herbert("gift", "Dune: Deluxe Edition"),
        by_herbert("second", "Dune Messiah"), by_herbert("second-too", "Dune Messiah (Paperback)")},
       10);
-  EXPECT_EQ(ids(ranked), std::vector<std::string>{"second"}) << "and it is suggested once";
+  EXPECT_EQ(ids(ranked), std::vector<std::string>{"second"}) << "only one edition of each work may be suggested";
 }
 
-TEST(Ranking, OneGoodFitBeatsTwoMediocreOnes) {
+TEST(Ranking, OneStrongMatchOutranksTwoWeakMatches) {
   const auto ranked = rank(carted({kDune, kEmma}), {},
                            {candidate("both", {{"dune", 0.5}, {"emma", 0.5}}),
                             candidate("one", {{"dune", 0.8}, {"emma", 0.1}})},
@@ -65,7 +65,7 @@ TEST(Ranking, OneGoodFitBeatsTwoMediocreOnes) {
   EXPECT_EQ(ids(ranked), (std::vector<std::string>{"one", "both"}));
 }
 
-TEST(Ranking, TheReasonNamesTheNearestBookAndWhatBothShare) {
+TEST(Ranking, ReasonNamesNearestAnchorAndSharedAttributes) {
   Candidate similar = candidate("hyperion", {{"emma", 0.2}, {"dune", 0.7}});
   similar.book.subjects = {"Ecology", "war", "science fiction", "ecology"};
   EXPECT_EQ(sentence(rank(carted({kEmma, kDune}), {}, {similar}, 1)[0].reason),
@@ -77,7 +77,7 @@ TEST(Ranking, TheReasonNamesTheNearestBookAndWhatBothShare) {
             "by Frank Herbert, like Dune");
 }
 
-TEST(Ranking, TheNextVolumeOfAnAuthorComesBeforeTheirBestseller) {
+TEST(Ranking, NextVolumeOutranksAuthorsBestseller) {
   const Book first{"s1", "Saga 1", {"Vaughan"}, {}, ""};
   Candidate next = candidate("s2", {}), bestseller = candidate("y", {}), other = candidate("o", {});
   next.book.title = "Saga 2";
@@ -90,10 +90,10 @@ TEST(Ranking, TheNextVolumeOfAnAuthorComesBeforeTheirBestseller) {
   bestseller.demand = 0;
   const auto owned = rank({{first, /*owned=*/true}}, {}, {next, bestseller}, 10);
   EXPECT_EQ(sentence(owned[0].reason), "because you bought Saga 1: this is the next volume");
-  EXPECT_EQ(sentence(owned[1].reason), "because you bought Saga 1, by Vaughan, too");
+  EXPECT_EQ(sentence(owned[1].reason), "because you bought Saga 1, also by Vaughan");
 }
 
-TEST(Ranking, WherePurchasesSayAsMuchAsTheAuthorTheReasonIsPurchasesHoweverMuchWasBought) {
+TEST(Ranking, CoPurchaseReasonWinsTieWithAuthorReason) {
   const Book earlier{"a", "The First", {"Frank Herbert"}, {}, ""};
   for (int i = 1; i <= 1'000; ++i) {
     Candidate both = candidate("both", {}), rival = candidate("rival", {});
@@ -106,7 +106,7 @@ TEST(Ranking, WherePurchasesSayAsMuchAsTheAuthorTheReasonIsPurchasesHoweverMuchW
   }
 }
 
-TEST(Ranking, WhatSellsCountsForACustomerAndNotForACart) {
+TEST(Ranking, DemandAppliesToHistoryButNotToCart) {
   Candidate selling = candidate("hit", {});
   selling.demand = 40;
   selling.buyers = 90;
@@ -116,20 +116,20 @@ TEST(Ranking, WhatSellsCountsForACustomerAndNotForACart) {
   EXPECT_EQ(sentence(ranked[0].reason), "bought by 90 customers");
 }
 
-TEST(Ranking, NobodyIsFaithfulToAnonymous) {
+TEST(Ranking, IgnoresPlaceholderAuthors) {
   Candidate other = candidate("edda", {});
   other.book.authors = {"Anonymous"};
   EXPECT_TRUE(
       rank(carted({{"beowulf", "Beowulf", {"Anonymous"}, {}, ""}}), {}, {other}, 1).empty());
 }
 
-TEST(Ranking, NothingIsSaidOfABookThatIsNearToNothingKnown) {
+TEST(Ranking, DropsCandidatesWithoutAnySignal) {
   EXPECT_TRUE(
       rank(carted({kDune}), {}, {candidate("x", {}), candidate("y", {{"emma", 0.9}})}, 10).empty());
   EXPECT_TRUE(rank({}, {}, {candidate("x", {{"dune", 0.9}})}, 10).empty());
 }
 
-// Few ids and subjects, so that carts and candidates meet often.
+// Draws from few ids and subjects, so that carts and candidates often overlap.
 Book any_book() {
   const auto word = [](const char* kind, int bound) {
     return kind + std::to_string(*rc::gen::inRange(0, bound));
@@ -140,7 +140,7 @@ Book any_book() {
   return book;
 }
 
-RC_GTEST_PROP(Ranking, WhateverComesInTheListIsSellableOrderedAndItsReasonsAreTrue, ()) {
+RC_GTEST_PROP(Ranking, ResultIsInStockSortedAndHasValidReasons, ()) {
   std::vector<Book> cart;
   for (int i = *rc::gen::inRange(0, 5); i > 0; --i) cart.push_back(any_book());
   std::vector<Candidate> candidates;
@@ -165,7 +165,7 @@ RC_GTEST_PROP(Ranking, WhateverComesInTheListIsSellableOrderedAndItsReasonsAreTr
     };
     RC_ASSERT(std::any_of(candidates.begin(), candidates.end(), sellable));
     for (const Book& book : cart) RC_ASSERT(book.id != suggestion.book.id);
-    // True: it names a book of the cart, and every subject it names is one of both.
+    // A valid reason names a book in the cart and only subjects that both books have.
     const auto said = [&](const Book& book) {
       if (!sentence(suggestion.reason).starts_with("similar to " + book.title)) return false;
       for (const std::string& subject : suggestion.book.subjects) {
@@ -181,7 +181,7 @@ RC_GTEST_PROP(Ranking, WhateverComesInTheListIsSellableOrderedAndItsReasonsAreTr
   }
 }
 
-TEST(BookText, HasOneDocumentedForm) {
+TEST(BookText, FollowsDocumentedFormat) {
   Book book = kDune;
   book.description = "A desert planet.";
   EXPECT_EQ(book_text(book),
@@ -190,7 +190,7 @@ TEST(BookText, HasOneDocumentedForm) {
   EXPECT_EQ(book_text({"x", "T", {"A", "B"}, {}, "D"}), "T by A, B. D");
 }
 
-TEST(BookText, TheHashTellsTextsApart) {
+TEST(BookText, HashIsStableAndDistinguishesTexts) {
   EXPECT_EQ(text_hash("a").size(), 16u);
   EXPECT_EQ(text_hash("a"), text_hash("a"));
   EXPECT_NE(text_hash("a"), text_hash("b"));

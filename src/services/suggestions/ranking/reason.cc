@@ -10,7 +10,7 @@
 namespace bookstore::suggestions {
 namespace {
 
-// What both lists have, as the first one writes it.
+// Returns the distinct items that are in both lists, ignoring case, spelled as in `a`.
 std::vector<std::string> shared(const std::vector<std::string>& a,
                                 const std::vector<std::string>& b) {
   std::vector<std::string> both;
@@ -32,7 +32,7 @@ std::string because_you_bought(const Reason& reason) {
   } else if (!reason.subjects.empty()) {
     absl::StrAppend(&text, ": ", absl::StrJoin(reason.subjects, ", "));
   } else if (!reason.author.empty()) {
-    absl::StrAppend(&text, ", by ", reason.author, ", too");
+    absl::StrAppend(&text, ", also by ", reason.author);
   }
   return text;
 }

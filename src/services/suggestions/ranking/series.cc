@@ -20,7 +20,7 @@ bool consists_of(absl::string_view word, const char* letters) {
   return !word.empty() && word.find_first_not_of(letters) == absl::string_view::npos;
 }
 
-// Of i, v and x as they stand in volumes: a smaller one before a larger one is taken away.
+// Parses a lowercase Roman numeral that consists of i, v and x.
 int roman_value(absl::string_view number) {
   const auto value = [](char letter) { return letter == 'i' ? 1 : letter == 'v' ? 5 : 10; };
   int sum = 0;
@@ -32,11 +32,11 @@ int roman_value(absl::string_view number) {
 }
 
 struct Place {
-  std::string series;         // empty: the title names none
-  std::optional<int> volume;  // nothing where the number may be something else
+  std::string series;  // Empty if the title names no series.
+  std::optional<int> volume;  // Nullopt if the number may not be a volume, as in "Henry IV".
 };
 
-// Of "…, Book 2", "… #2", "… 2".
+// Parses a suffix of the form "…, Book 2", "… #2" or "… 2".
 Place place_at_end(const std::string& lower) {
   std::vector<std::string> words = absl::StrSplit(lower, absl::ByAnyChar(" ,:"), absl::SkipEmpty());
   if (words.size() < 2) return {};
@@ -68,7 +68,7 @@ Place place_of(const std::string& title) {
   return place_at_end(lower);
 }
 
-// The first two words of a title that goes on after them.
+// Returns the first two words of the title in lowercase, or "" if it has fewer than three.
 std::string beginning(const std::string& title) {
   const std::vector<std::string> words =
       absl::StrSplit(absl::AsciiStrToLower(title), absl::ByAnyChar(" ,:"), absl::SkipEmpty());

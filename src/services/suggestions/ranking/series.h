@@ -7,16 +7,17 @@
 
 namespace bookstore::suggestions {
 
-// The series that a title says it belongs to, in lower case: "the expanse" of "Caliban's War (The
-// Expanse, #2)", "berserk" of "Berserk, Vol. 3" and of "Berserk 3". Empty when it says none. The
-// catalogue has no such field, so that only numbered titles are found.
+// Returns the lowercase series name in a title, or "" if there is none. For example, "Caliban's War
+// (The Expanse, #2)" gives "the expanse", and "Berserk, Vol. 3" and "Berserk 3" give "berserk". The
+// catalogue has no series field, so only numbered titles are recognised. Used for ranking and
+// diversity.
 std::string series_of(const std::string& title);
 
-// Does `book` come right after `other`, by the same author in the same named series?
+// Returns true if `book` directly follows `other` in the same series and they share an author.
 bool is_next_volume(const Book& book, const Book& other);
 
-// Volumes of one work: the same named series, or the same author and the same first two words
-// ("Harry Potter and …").
+// Returns true if the books have the same series name, or share an author and the first two words
+// of a longer title ("Harry Potter and …").
 bool same_series(const Book& a, const Book& b);
 
 }  // namespace bookstore::suggestions

@@ -6,16 +6,18 @@
 
 namespace bookstore::suggestions {
 
-// The text of a book that is embedded, the same for indexing and for whoever compares with it:
+// Returns the text that is embedded for a book. The indexer, the import and any other producer of
+// comparable vectors must use this format:
 //
 //   Dune by Frank Herbert. science fiction, ecology. A desert planet …
 //
-// title, " by " and the authors, then the subjects, then the description; lists by ", ", parts by
-// ". ", empty parts left out. The model reads 256 tokens, so a long description loses its end,
-// never the title, authors or subjects.
+// The parts are title and authors, subjects, and description. Lists are joined by ", " and parts by
+// ". "; empty parts are omitted. The description comes last, so that truncation to the model's 256
+// tokens affects it first.
 std::string book_text(const Book& book);
 
-// Tells whether a stored vector was made of this text: 16 hex digits of its XXH3-64.
+// Returns the XXH3-64 of `text` as 16 hex digits. It is stored with each embedding to detect
+// changed texts.
 std::string text_hash(const std::string& text);
 
 }  // namespace bookstore::suggestions

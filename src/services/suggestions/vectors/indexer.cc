@@ -13,13 +13,13 @@ namespace bookstore::suggestions {
 namespace {
 
 constexpr char kCatalogueChannel[] = "catalogue_changed";  // db/migrations/0001_catalogue.sql
-// One statement of ours; the largest, a batch of vectors, takes milliseconds.
+// Timeout per statement. The largest, which saves a batch, takes milliseconds.
 constexpr base::DurationMs kIndexStatementMs = 10'000;
-// An import must not slow the checkouts of the same machine down.
+// Lowers the thread's priority, so that an import does not slow down checkouts on the same host.
 constexpr int kNiceness = 10;
 
 postgres::OutageLog& indexing_outages() {
-  static auto& log = *new postgres::OutageLog("indexing_failed", "indexing_goes_on");
+  static auto& log = *new postgres::OutageLog("indexing_failed", "indexing_resumed");
   return log;
 }
 
@@ -33,13 +33,13 @@ Indexer::Indexer(Config config, Store& store, Encode encode, const base::Clock& 
       clock_(clock),
       embedded_(metrics.counter("bookstore_suggestions_embedded_total", "Books embedded.")),
       failures_(metrics.counter("bookstore_suggestions_index_failures_total",
-                                "Passes over the catalogue that ended in an error.")),
-      batch_ms_(metrics.histogram("bookstore_suggestions_batch_ms",
+                                "Failed indexing passes.")),
+      batch_ms_(metrics.histogram("bookstore_suggestions_index_batch_duration_seconds",
                                   "Time to embed and save one batch of books.")),
-      books_(metrics.gauge("bookstore_suggestions_books", "Books of the catalogue.",
+      books_(metrics.gauge("bookstore_suggestions_books", "Books in the catalogue.",
                            {{"model", store.model_revision()}})),
       covered_(metrics.gauge("bookstore_suggestions_books_covered",
-                             "Books that have a vector of the model.",
+                             "Books that have an embedding from the model.",
                              {{"model", store.model_revision()}})) {}
 
 void Indexer::start() {
@@ -63,7 +63,7 @@ base::Deadline Indexer::deadline() const {
 
 // Indexes pending books, then waits for a change. Returns the delay until the next call.
 base::DurationMs Indexer::run_once(const std::stop_token& stop) {
-  // Listening begins before the catalogue is read, so no change falls between the two.
+  // Starts listening before reading the catalogue, so that no notification is missed.
   absl::Status status = listener_ == nullptr ? listen() : absl::OkStatus();
   if (status.ok()) status = catch_up();
   if (stop.stop_requested()) return 0;
@@ -91,7 +91,7 @@ absl::Status Indexer::catch_up() {
   BOOKSTORE_RETURN_IF_ERROR(store_.drop_orphans(deadline()));
   BOOKSTORE_RETURN_IF_ERROR(look_how_far());
   BOOKSTORE_ASSIGN_OR_RETURN(const bool loading, store_.loading(deadline()));
-  if (loading) return absl::OkStatus();  // the import tells when it is through
+  if (loading) return absl::OkStatus();  // The import sends a notification when it finishes.
   base::SteadyMs looked_ms = clock_.steady_ms();
   std::string last;
   bool changed = false;
@@ -100,13 +100,13 @@ absl::Status Indexer::catch_up() {
     changed = changed || !last.empty();
     if (last.empty() || clock_.steady_ms() - looked_ms < config_.look_every_ms) continue;
     BOOKSTORE_RETURN_IF_ERROR(look_how_far());
-    // One that began meanwhile would do the same work beside this one.
+    // Yields to an import that started during this pass and would duplicate the work.
     BOOKSTORE_ASSIGN_OR_RETURN(const bool import_began, store_.loading(deadline()));
     if (import_began) return absl::OkStatus();
     looked_ms = clock_.steady_ms();
   } while (!last.empty() && !stopping());
   if (stopping()) return absl::OkStatus();
-  // Most passes find nothing to do, and counting reads every row.
+  // Skips the count, which reads every row, in the common case that nothing changed.
   if (changed) {
     BOOKSTORE_RETURN_IF_ERROR(look_how_far());
   }
@@ -122,12 +122,13 @@ absl::Status Indexer::look_how_far() {
   books_.set(static_cast<double>(status.books));
   if (config_.counted) config_.counted(status);
   if (status.indexed < status.books) {
-    set_behind(absl::StrCat(status.indexed, " of ", status.books, " books have a vector"));
+    set_behind(absl::StrCat(status.indexed, " of ", status.books, " books are embedded"));
   }
   return absl::OkStatus();
 }
 
-// The last book's id; empty when nothing came after `after`.
+// Embeds the next batch of pending books with ids above `after`. Returns the last book's id, or ""
+// if there were none.
 absl::StatusOr<std::string> Indexer::index_batch(const std::string& after) {
   const base::SteadyMs started_ms = clock_.steady_ms();
   BOOKSTORE_ASSIGN_OR_RETURN(const auto pending, store_.pending(after, config_.batch, deadline()));
@@ -151,13 +152,13 @@ absl::StatusOr<std::string> Indexer::index_batch(const std::string& after) {
   BOOKSTORE_RETURN_IF_ERROR(store_.confirm(unchanged, deadline()));
   BOOKSTORE_RETURN_IF_ERROR(store_.save(embedded, deadline()));
   embedded_.increment(embedded.size());
-  batch_ms_.observe(static_cast<double>(clock_.steady_ms() - started_ms));
+  batch_ms_.observe(static_cast<double>(clock_.steady_ms() - started_ms) / 1'000);
   return pending.back().book.id;
 }
 
 absl::Status Indexer::wait_for_change(const std::stop_token& stop) {
   const std::stop_callback interrupt(stop, [this] { listener_->interrupt(); });
-  // An import tells of each of its transactions, and one pass answers all of them.
+  // An import sends one notification per transaction. A single pass handles all that are pending.
   return listener_->wait_for_any(base::Deadline::after(clock_, config_.recheck_ms)).status();
 }
 

@@ -17,31 +17,32 @@
 
 namespace bookstore::suggestions {
 
-// Texts to vectors of Store::kWidth floats; called from the indexer's thread alone.
+// Embeds texts as vectors of Store::kDimension floats. Called only on the indexer's thread.
 using Encode = std::function<std::vector<std::vector<float>>(std::span<const std::string>)>;
 
-// Keeps the vectors in step with the catalogue, on a thread of its own: embeds what is missing,
-// changed or of another model in batches, then waits for catalogue_changed. Each batch is saved
-// when it is done, so a restart goes on where this one stopped, and a second indexer at the same
-// work costs time only. A lost database is tried again with growing pauses.
+// Background worker that keeps the stored embeddings in sync with the catalogue. It embeds, in
+// batches, the books that have no up-to-date embedding from this model, then waits for a
+// notification on catalogue_changed. Each batch is saved separately, so a restart resumes the work.
+// Concurrent indexers duplicate work but are safe. Database errors are retried with exponential
+// backoff.
 class Indexer {
  public:
   struct Config {
-    std::string conninfo;  // of the session that listens
-    size_t batch = 32;     // books embedded and saved at once
-    // A pass without a notification: one may be lost, nothing may stay unindexed for ever.
+    std::string conninfo;  // For the LISTEN connection.
+    size_t batch = 32;  // Books per batch.
+    // Starts a pass after this long without a notification, in case one was lost.
     base::DurationMs recheck_ms = 60'000;
-    // Within a pass: counting reads every row, so it is done now and then.
+    // Interval between progress counts during a pass. A count reads every row.
     base::DurationMs look_every_ms = 2'000;
     base::DurationMs retry_first_ms = 250;
     base::DurationMs retry_max_ms = 10'000;
-    // Called when it was counted how far the vectors are, on the indexer's thread. May be null.
+    // Called on the indexer's thread after each progress count. May be null.
     std::function<void(const Store::IndexStatus&)> counted;
-    // Called after each pass that left nothing undone, on the indexer's thread; its error counts as
-    // the pass's. May be null.
+    // Called on the indexer's thread after each complete pass. An error fails the pass. May be
+    // null.
     std::function<absl::Status(const Store::IndexStatus&)> caught_up;
   };
-  // All arguments outlive the indexer.
+  // All arguments must outlive the indexer.
   Indexer(Config config, Store& store, Encode encode, const base::Clock& clock,
           telemetry::Registry& metrics);
   Indexer(const Indexer&) = delete;
@@ -49,13 +50,13 @@ class Indexer {
 
   // Starts the thread. Call at most once. The destructor waits for the current batch.
   void start();
-  // Embeds everything that is pending now, on the calling thread; instead of start().
+  // Runs one pass on the calling thread. An alternative to start().
   absl::Status catch_up();
-  // For a readiness report: what is not done yet, empty when the last pass left nothing. Any
-  // thread.
+  // Returns why the embeddings are not up to date, or "" after a complete pass. For the readiness
+  // report. Thread-safe.
   std::string behind() const;
-  // Every book of the catalogue has a vector of this model, if perhaps one of an older text. Any
-  // thread.
+  // Returns true if every book has an embedding from this model, possibly of an outdated text.
+  // Thread-safe.
   bool complete() const { return complete_; }
 
  private:
@@ -78,11 +79,11 @@ class Indexer {
   telemetry::Gauge& books_;
   telemetry::Gauge& covered_;
   std::atomic<bool> complete_{false};
-  mutable std::mutex mutex_;  // guards behind_
+  mutable std::mutex mutex_;  // Guards lag_reason_.
   std::string behind_ = "the catalogue has not been read yet";
   std::unique_ptr<postgres::Listener> listener_;  // Used only by task_.
   int64_t retries_ = 0;                           // Consecutive failures. Used only by task_.
-  Store::IndexStatus last_look_;                  // of the indexer's thread
+  Store::IndexStatus last_look_;  // Used only by task_.
   base::PeriodicTask task_;
 };
 

@@ -22,7 +22,7 @@ std::string text(const std::string& id) {
   return "Title " + id + " by Author. Text.";
 }
 
-// A model that remembers what it was asked, and lets a test wait for that.
+// A model that records its inputs and lets a test wait for one.
 class FakeModel {
  public:
   Encode encode() {
@@ -47,7 +47,7 @@ class FakeModel {
   size_t batch_max() const { return batch_max_; }
 
  private:
-  std::mutex mutex_;  // guards what follows
+  std::mutex mutex_;  // Guards the members below.
   std::condition_variable changed_;
   std::vector<std::string> texts_;
   size_t batch_max_ = 0;
@@ -81,7 +81,7 @@ class IndexerTest : public testing::Test {
   std::optional<Indexer> indexer_;
 };
 
-TEST_F(IndexerTest, EmbedsEverythingInBatchesAndThenNothing) {
+TEST_F(IndexerTest, EmbedsEachBookOnceInBatches) {
   for (int i = 0; i < 11; ++i) catalogue_->put(plain_book("b" + std::to_string(10 + i)));
   EXPECT_NE(indexer_->behind(), "");
   ASSERT_TRUE(indexer_->catch_up().ok());
@@ -93,7 +93,7 @@ TEST_F(IndexerTest, EmbedsEverythingInBatchesAndThenNothing) {
   EXPECT_THAT(model_.take_texts(), IsEmpty());
 }
 
-TEST_F(IndexerTest, EmbedsAChangedTextAgainButNotAChangedPrice) {
+TEST_F(IndexerTest, ReembedsOnTextChangeButNotOnPriceChange) {
   catalogue_->put(plain_book("a"));
   catalogue_->put(plain_book("b"));
   ASSERT_TRUE(indexer_->catch_up().ok());
@@ -108,7 +108,7 @@ TEST_F(IndexerTest, EmbedsAChangedTextAgainButNotAChangedPrice) {
   EXPECT_EQ(indexed(*store_), 2u);
 }
 
-TEST_F(IndexerTest, AnotherModelEmbedsEverythingAgain) {
+TEST_F(IndexerTest, NewModelReembedsAllBooks) {
   catalogue_->put(plain_book("a"));
   ASSERT_TRUE(indexer_->catch_up().ok());
   Store other(TestDatabase::shared().pool(), "model.2");
@@ -116,10 +116,10 @@ TEST_F(IndexerTest, AnotherModelEmbedsEverythingAgain) {
   make_indexer(other);
   ASSERT_TRUE(indexer_->catch_up().ok());
   EXPECT_EQ(indexed(other), 1u);
-  EXPECT_EQ(indexed(*store_), 1u) << "the vectors of the old model answer on";
+  EXPECT_EQ(indexed(*store_), 1u) << "the old model's embeddings must be kept";
 }
 
-TEST_F(IndexerTest, LeavesTheRestToAnImportThatBeginsMeanwhile) {
+TEST_F(IndexerTest, YieldsToImportThatStartsDuringPass) {
   for (int i = 0; i < 11; ++i) catalogue_->put(plain_book("b" + std::to_string(10 + i)));
   const auto deadline = [] { return TestDatabase::shared().deadline(); };
   Indexer indexer(
@@ -131,15 +131,15 @@ TEST_F(IndexerTest, LeavesTheRestToAnImportThatBeginsMeanwhile) {
       TestDatabase::shared().clock(), metrics_);
   ASSERT_TRUE(indexer.catch_up().ok());
   EXPECT_EQ(model_.take_texts().size(), 4u);
-  EXPECT_EQ(indexer.behind(), "4 of 11 books have a vector");
+  EXPECT_EQ(indexer.behind(), "4 of 11 books are embedded");
   ASSERT_TRUE(store_->end_loading(deadline()).ok());
   ASSERT_TRUE(indexer_->catch_up().ok());
   EXPECT_EQ(model_.take_texts().size(), 7u);
 }
 
-TEST_F(IndexerTest, AnImportWakesTheThread) {
+TEST_F(IndexerTest, CatalogueNotificationWakesIndexer) {
   catalogue_->put(plain_book("first"));
-  // So long that only the notification can be what wakes it.
+  // The polling interval is so long that only the notification can wake the indexer.
   make_indexer(*store_, {.recheck_ms = 3'600'000});
   indexer_->start();
   ASSERT_TRUE(model_.wait_for(text("first")));
@@ -147,7 +147,7 @@ TEST_F(IndexerTest, AnImportWakesTheThread) {
   EXPECT_TRUE(model_.wait_for(text("second")));
 }
 
-TEST_F(IndexerTest, WithoutADatabaseItSaysSoAndStopsAtOnce) {
+TEST_F(IndexerTest, ReportsLagAndStopsPromptlyWithoutDatabase) {
   postgres::Pool nowhere({"postgresql://nobody@127.0.0.1:1/none", 1},
                          TestDatabase::shared().clock());
   Store store(nowhere, "model.1");
@@ -161,7 +161,7 @@ TEST_F(IndexerTest, WithoutADatabaseItSaysSoAndStopsAtOnce) {
                   store, model_.encode(), TestDatabase::shared().clock(), metrics_);
   indexer.start();
   EXPECT_NE(indexer.behind(), "");
-}  // the destructor does not sit out the minute
+}  // The destructor must not wait for the one-minute backoff.
 
 }  // namespace
 }  // namespace bookstore::suggestions

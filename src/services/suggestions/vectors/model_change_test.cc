@@ -1,5 +1,4 @@
-// The model changes under a running shop: what questions and pages get until every book has a
-// vector of the new one.
+// Tests search and recommendations while the catalogue is being re-embedded with a new model.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -20,8 +19,8 @@ namespace {
 namespace api = contracts::suggestions;
 using postgres::TestDatabase;
 
-// A model of 64 numbers, put where the columns have 384: two models that use different places have
-// nothing in common, so that a comparison of one's question with the other's books gives 0.
+// A 64-dimensional model whose output is placed at an offset in the 384-dimensional column. Models
+// with different offsets are orthogonal, so comparing vectors across them gives a similarity of 0.
 class PlacedModel {
  public:
   PlacedModel(embedding::TinyModel::Names names, size_t place) : files_(names), place_(place) {
@@ -74,7 +73,7 @@ class AnotherModel : public testing::Test {
     EXPECT_TRUE(status.ok()) << status.status();
     return status.ok() ? status->covered : 0;
   }
-  // Embeds as many books with the new model as one batch has.
+  // Embeds the first `books` pending books with the new model.
   void embed_some(size_t books) {
     const auto pending = new_store_->pending("", books, deadline());
     ASSERT_TRUE(pending.ok()) << pending.status();
@@ -84,7 +83,7 @@ class AnotherModel : public testing::Test {
           {next.book.id, next.book_revision, std::string(16, '0'), new_.encode(next.book.title)});
     ASSERT_TRUE(new_store_->load(rows, deadline()).ok());
   }
-  // What a process answers that has the new model, and the old one too if `with_old`.
+  // Runs a search on a service that has the new model, and also the old one if `with_old` is set.
   api::SearchReply ask(bool with_old) {
     const VectorSearch old_vectors(pool(), old_.revision()), new_vectors(pool(), new_.revision());
     const auto model = [](const PlacedModel& placed, const VectorSearch& vectors, Store& store) {
@@ -123,7 +122,7 @@ class AnotherModel : public testing::Test {
   std::vector<std::unique_ptr<Indexer>> indexers_;
 };
 
-TEST_F(AnotherModel, QuestionsGoToTheOldOneUntilEveryBookHasAVectorOfTheNew) {
+TEST_F(AnotherModel, SearchUsesOldModelUntilNewModelIsComplete) {
   ASSERT_NE(old_.revision(), new_.revision());
   embed_some(3);
   const auto meanwhile = ask(/*with_old=*/true);
@@ -135,14 +134,14 @@ TEST_F(AnotherModel, QuestionsGoToTheOldOneUntilEveryBookHasAVectorOfTheNew) {
   EXPECT_TRUE(after.complete());
 }
 
-TEST_F(AnotherModel, WithoutTheOldModelTheBooksThatHaveAVectorAnswerAndItSaysSo) {
+TEST_F(AnotherModel, SearchWithoutOldModelReturnsPartialResults) {
   embed_some(3);
   const auto meanwhile = ask(/*with_old=*/false);
   EXPECT_EQ(meanwhile.hits_size(), 3);
   EXPECT_FALSE(meanwhile.complete());
 }
 
-TEST_F(AnotherModel, NeighboursOfABookNeedNoModelAndGoOn) {
+TEST_F(AnotherModel, NeighboursUseOldEmbeddingsUntilReindexed) {
   embed_some(2);
   EXPECT_EQ(covered(*new_store_), 2u);
   EXPECT_EQ(new_store_->neighbours_revision(), old_.revision());
@@ -158,7 +157,7 @@ TEST_F(AnotherModel, NeighboursOfABookNeedNoModelAndGoOn) {
   EXPECT_EQ(new_store_->neighbours_revision(), new_.revision());
 }
 
-TEST_F(AnotherModel, TheOldVectorsGoOnceNobodyServesThemForLong) {
+TEST_F(AnotherModel, OldEmbeddingsAreDroppedAfterRetentionPeriod) {
   ASSERT_TRUE(indexer(*new_store_, new_).catch_up().ok());
   EXPECT_EQ(covered(*old_store_), 6u) << "a process with the old model may still run";
   ASSERT_TRUE(pool()
@@ -171,7 +170,7 @@ TEST_F(AnotherModel, TheOldVectorsGoOnceNobodyServesThemForLong) {
   EXPECT_EQ(covered(*new_store_), 6u);
 }
 
-TEST_F(AnotherModel, AnImportThatComputesVectorsIsLeftTheWork) {
+TEST_F(AnotherModel, IndexerPausesWhileImportHoldsLease) {
   ASSERT_TRUE(new_store_->begin_loading(deadline()).ok());
   ASSERT_TRUE(indexer(*new_store_, new_).catch_up().ok());
   EXPECT_EQ(covered(*new_store_), 0u);

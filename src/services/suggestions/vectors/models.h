@@ -12,22 +12,23 @@
 
 namespace bookstore::suggestions {
 
-// The models of this process: the present one, and the one before it if its folder is given, which
-// answers questions until every book has a vector of the present one.
+// Owns the embedding models of the suggestions process: the current one and, optionally, the
+// previous one, which serves search queries until every book has an embedding from the current one.
 class Models {
  public:
-  // `previous` empty: none; it may be any sentence-transformers folder. The pool outlives the
-  // models.
+  // Loads the models. `previous` is any sentence-transformers folder, or empty for none. It is
+  // always loaded as an unpinned model, with the current model's precision. `pool` must outlive the
+  // result.
   static absl::StatusOr<std::unique_ptr<Models>> load(const embedding::ModelChoice& present,
                                                       const std::filesystem::path& previous,
                                                       postgres::Pool& pool,
                                                       const std::string& conninfo);
 
   ServedModel& present() { return *present_; }
-  // Of the indexer that computes the present model's vectors: it keeps the index and the tests of
-  // both models up to date.
+  // Returns the configuration for the current model's indexer. Its callbacks build and check the
+  // HNSW index and track the previous model's coverage. They refer to this object.
   Indexer::Config indexer_config();
-  // For SearchService; `complete` is the indexer's.
+  // Returns the models for SearchService, current first. `complete` is Indexer::complete().
   std::vector<QuestionModel> for_questions(std::function<bool()> complete) const;
 
  private:
@@ -37,7 +38,7 @@ class Models {
   postgres::Pool& pool_;
   const std::string conninfo_;
   std::unique_ptr<ServedModel> present_;
-  std::unique_ptr<ServedModel> previous_;  // or none
+  std::unique_ptr<ServedModel> previous_;  // May be null.
 };
 
 }  // namespace bookstore::suggestions

@@ -17,10 +17,10 @@ absl::StatusOr<std::unique_ptr<ServedModel>> ServedModel::load(const embedding::
   if (!model.ok()) return model.status();
   if (model->width() != Store::kWidth) {
     return absl::FailedPreconditionError(choice.folder.string() +
-                                         ": the model's vectors are not 384 wide");
+                                         ": the model's embedding dimension must be 384");
   }
   telemetry::log(telemetry::Level::kInfo, "model_loaded",
-                 {{"revision", model->revision()}, {"runs_on", model->implementation()}});
+                 {{"revision", model->revision()}, {"implementation", model->implementation()}});
   return std::unique_ptr<ServedModel>(new ServedModel(*std::move(model), pool, conninfo));
 }
 
@@ -31,7 +31,7 @@ QuestionModel ServedModel::for_questions(std::function<bool()> complete) const {
 
 absl::Status ServedModel::settle(const Store::IndexStatus& status) {
   if (status.covered >= VectorIndex::kVectorsMin) {
-    // One process beside the serving ones: an index can wait, readers cannot.
+    // Uses no parallel workers, so that the build does not slow down searches.
     BOOKSTORE_RETURN_IF_ERROR(index_.build(status.covered, /*workers=*/0));
   }
   BOOKSTORE_ASSIGN_OR_RETURN(const bool usable, index_.usable());
@@ -44,7 +44,7 @@ absl::Status ServedModel::settle(const Store::IndexStatus& status) {
   }();
   if (!new_fault) return absl::OkStatus();
   telemetry::log(fault.empty() ? telemetry::Level::kInfo : telemetry::Level::kError,
-                 "vectors_tested", {{"fault", fault}, {"revision", revision()}});
+                 "vector_check_changed", {{"error", fault}, {"revision", revision()}});
   return absl::OkStatus();
 }
 

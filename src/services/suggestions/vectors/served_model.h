@@ -20,32 +20,35 @@
 
 namespace bookstore::suggestions {
 
-// A model that this process embeds with, and the search among its vectors. Any thread.
+// A loaded embedding model together with the search over its stored embeddings. Owned by Models.
+// Thread-safe, except for the methods that are restricted to the indexer's thread.
 class ServedModel {
  public:
-  // FailedPrecondition when the folder is not the model, or its vectors are not Store::kWidth wide.
+  // Loads the model. Returns FailedPrecondition if it does not match `choice` or its dimension is
+  // not Store::kDimension. `pool` must outlive the result.
   static absl::StatusOr<std::unique_ptr<ServedModel>> load(const embedding::ModelChoice& choice,
                                                            postgres::Pool& pool,
                                                            const std::string& conninfo);
 
   const std::string& revision() const { return model_.revision(); }
   VectorSearch& vectors() { return vectors_; }
-  // For the indexer.
+  // Returns the encoding function for Indexer.
   Encode encoder() const {
     return [this](std::span<const std::string> texts) { return model_.encode(texts); };
   }
-  // After a pass over the catalogue: makes the index where the vectors are many and there is none,
-  // and tests what the questions will use. On the indexer's thread.
+  // Builds the HNSW index if it is missing and there are enough embeddings, then runs
+  // IntegrityCheck. Call it on the indexer's thread after each pass.
   absl::Status settle(const Store::IndexStatus& status);
-  // What the last test found; empty: nothing, or not tested yet. Any thread.
+  // Returns the problem that the last integrity check found, or "" if there was none or no check
+  // has run.
   std::string fault() const;
 
-  // While another model's vectors are computed: counts whether this one's are still whole, so that
-  // questions can be asked of them. On the indexer's thread.
+  // Marks this model as in use and checks whether it still covers every book, so that it can serve
+  // queries while another model is being indexed. Call it on the indexer's thread.
   void count(base::Deadline deadline);
   bool counted_complete() const { return counted_complete_; }
 
-  // For SearchService; `complete` says whether every book has a vector of this model.
+  // Returns this model for SearchService. `complete` reports whether it covers every book.
   QuestionModel for_questions(std::function<bool()> complete) const;
 
  private:
@@ -61,12 +64,12 @@ class ServedModel {
   postgres::Pool& pool_;
   const embedding::Model model_;
   Store store_;
-  postgres::Pool searches_;  // for what readers ask
+  postgres::Pool searches_;  // Dedicated to search queries.
   VectorSearch vectors_;
   const VectorIndex index_;
-  SelfTest test_;  // of the indexer's thread
+  SelfTest test_;  // Used only on the indexer's thread.
   std::atomic<bool> counted_complete_{false};
-  mutable std::mutex mutex_;  // guards fault_
+  mutable std::mutex mutex_;  // Guards check_error_.
   std::string fault_;
 };
 

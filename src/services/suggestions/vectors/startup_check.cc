@@ -9,14 +9,14 @@
 namespace bookstore::suggestions {
 namespace {
 
-// Rounding to half precision moves a cosine by less.
+// Minimum similarity of a vector to itself. Half-precision rounding causes a smaller error.
 constexpr double kSame = 0.9999;
 constexpr size_t kNearest = 10;
 
 constexpr postgres::Statement kOperatorClass{
     "SELECT EXISTS (SELECT FROM pg_opclass c JOIN pg_am a ON a.oid = c.opcmethod "
     " WHERE c.opcname = 'halfvec_ip_ops' AND a.amname = 'hnsw') AS there"};
-// From the primary key alone.
+// Reads only the primary key index.
 constexpr postgres::Statement kCount{
     "SELECT count(*) AS vectors FROM suggestions.book_embedding WHERE model_revision = $1"};
 constexpr postgres::Statement kRead{
@@ -30,7 +30,7 @@ constexpr postgres::Statement kCanary{
 
 std::vector<float> read_vector(std::string_view text) {
   std::vector<float> vector;
-  const char* at = text.data() + 1;  // after the bracket
+  const char* at = text.data() + 1;  // Skips the opening bracket.
   const char* const end = text.data() + text.size();
   for (float value = 0; at < end; ++at) {
     at = std::from_chars(at, end, value).ptr;
@@ -45,7 +45,7 @@ absl::StatusOr<std::string> SelfTest::run(const Store::IndexStatus& expected,
                                           base::Deadline deadline) {
   const std::string& revision = search_.model_revision();
   std::vector<postgres::Result> results;
-  {  // the connection goes back before a search asks for one
+  {  // Releases the connection before search_for() acquires one.
     BOOKSTORE_ASSIGN_OR_RETURN(const auto lease, pool_.acquire(deadline));
     postgres::Batch batch(*lease);
     batch.add(kOperatorClass, {});
@@ -59,15 +59,15 @@ absl::StatusOr<std::string> SelfTest::run(const Store::IndexStatus& expected,
   if (!results[0][0].boolean("there")) return "pgvector has no halfvec_ip_ops for HNSW";
   const auto vectors = static_cast<uint64_t>(results[1][0].int64("vectors"));
   if (vectors < expected.covered) {
-    return absl::StrCat("there are ", vectors, " vectors, and ", expected.covered, " were counted");
+    return absl::StrCat("found ", vectors, " embeddings, expected ", expected.covered);
   }
   if (read.int64("not_unit") > 0) {
-    return absl::StrCat(read.int64("not_unit"), " vectors are not of length 1");
+    return absl::StrCat(read.int64("not_unit"), " embeddings do not have unit length");
   }
   return search_for(results[3], deadline);
 }
 
-// An index may miss one now and then; comparing everything may not.
+// An exact scan must find every canary. The approximate index must find at least half of them.
 absl::StatusOr<std::string> SelfTest::search_for(const postgres::Result& canaries,
                                                  base::Deadline deadline) const {
   size_t found = 0;
@@ -79,7 +79,7 @@ absl::StatusOr<std::string> SelfTest::search_for(const postgres::Result& canarie
   }
   const size_t wanted = search_.indexed() ? (canaries.rows() + 1) / 2 : canaries.rows();
   if (found >= wanted) return "";
-  return absl::StrCat("searches find ", found, " of ", canaries.rows(), " vectors that are there");
+  return absl::StrCat("search found only ", found, " of ", canaries.rows(), " stored embeddings");
 }
 
 }  // namespace bookstore::suggestions

@@ -12,21 +12,21 @@
 
 namespace bookstore::suggestions {
 
-// Asks the database questions about one model's vectors whose answers are known: is the operator
-// class there, are there as many vectors as counted, are they of length 1, do searches find what is
-// there. Each run reads the next kReadMax vectors, beginning anew after the last one, so its cost
-// does not grow with the catalogue. One thread.
+// Checks one model's stored embeddings after each indexing pass: the HNSW operator class exists, no
+// embeddings are missing, they have unit length, and searching for a stored vector finds it. Each
+// run reads only the next kReadMax vectors and wraps around at the end, which bounds the work on
+// large catalogues. Not thread-safe.
 class SelfTest {
  public:
   static constexpr int64_t kReadMax = 1'000;
-  // Vectors of each run that are searched for, the way questions are.
+  // Number of stored vectors that each run uses as search queries.
   static constexpr int64_t kCanaries = 5;
 
-  // Both outlive it.
+  // Both arguments must outlive this object.
   SelfTest(postgres::Pool& pool, const VectorSearch& search) : pool_(pool), search_(search) {}
 
-  // Empty when all is well, else one sentence for an operator; a status when the database could not
-  // be asked.
+  // Returns "" if all checks pass, or else a message for the operator. Returns an error status if a
+  // database query fails.
   absl::StatusOr<std::string> run(const Store::IndexStatus& expected, base::Deadline deadline);
 
  private:
@@ -35,7 +35,7 @@ class SelfTest {
 
   postgres::Pool& pool_;
   const VectorSearch& search_;
-  std::string after_;  // the last book whose vector was read; empty: from the beginning
+  std::string after_;  // Id of the last book checked. Empty to start from the beginning.
 };
 
 }  // namespace bookstore::suggestions

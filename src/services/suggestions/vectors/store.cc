@@ -16,7 +16,7 @@ namespace bookstore::suggestions {
 namespace {
 
 using Version = std::array<int, 3>;
-// Before it: lost rows and damaged indexes in HNSW, a buffer overflow in its parallel build.
+// Older versions can lose rows, corrupt HNSW indexes, and overflow a buffer in parallel builds.
 constexpr Version kPgvectorMin = {0, 8, 6};
 
 constexpr postgres::Statement kPgvector{
@@ -69,7 +69,7 @@ constexpr postgres::Statement kBeginLoading{
     "VALUES ($1, now() + $2 * interval '1 millisecond') "
     "ON CONFLICT (revision) DO UPDATE SET used_at = now(), "
     " loading_until = excluded.loading_until"};
-// Who waits for the work to be done listens there.
+// Indexers that paused for the import listen on this channel.
 constexpr postgres::Statement kEndLoading{
     "WITH ended AS (UPDATE suggestions.model SET loading_until = NULL WHERE revision = $1) "
     "SELECT pg_notify('catalogue_changed', '')"};
@@ -104,9 +104,9 @@ constexpr postgres::Statement kAnchors{
     "LEFT JOIN suggestions.book_embedding e ON e.book_id = b.book_id AND e.model_revision = $1 "
     "WHERE b.book_id = ANY($2::text[])"};
 
-// For each anchor its nearest, then every distance between those and the anchors. The revision
-// stands in the text, so that the planner may take that model's index.
-// <#> is the negative inner product.
+// Finds each anchor's nearest neighbours, then computes the similarity of every neighbour to every
+// anchor. The revision is a literal, so that the planner can use that model's partial index. <#> is
+// the negative inner product.
 std::string near_sql(const std::string& model_revision, const char* distance) {
   check_revision(model_revision);
   const std::string revision = absl::StrCat("'", model_revision, "'");
@@ -156,7 +156,7 @@ Book read_book(const postgres::Row& row) {
 absl::Status Store::check_pgvector(const std::string& accepted, base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool_.query(kPgvector, {}, deadline));
   if (rows.empty()) {
-    return absl::FailedPreconditionError("the database has no extension vector: migrate it first");
+    return absl::FailedPreconditionError("the pgvector extension is not installed in the database; run the migrations first");
   }
   const std::string here = rows[0].text("extversion");
   const auto version = parse_version(here);
@@ -165,8 +165,8 @@ absl::Status Store::check_pgvector(const std::string& accepted, base::Deadline d
   if (version && floor && *version >= *floor) return absl::OkStatus();
   return absl::FailedPreconditionError(
       absl::StrCat("pgvector ", here,
-                   " is older than 0.8.6, which fixes lost rows and damaged indexes; install a "
-                   "newer one or start with --accept-pgvector ",
+                   " is older than 0.8.6, which fixes lost rows and index corruption; install a "
+                   "newer version or start with --accept-pgvector ",
                    here));
 }
 

@@ -19,33 +19,33 @@
 
 namespace bookstore::suggestions {
 
-// From book_id, title, authors and subjects; without a description.
+// Reads the columns book_id, title, authors and subjects. The description stays empty.
 Book read_book(const postgres::Row& row);
 
-// The vectors of the catalogue in PostgreSQL (schema suggestions, pgvector), seen with one model
-// revision: rows of another one do not exist for the reader. Reads the catalogue and the stock
-// through their published views. Any thread; blocks in the database.
+// Stores the book embeddings of one model revision in PostgreSQL (schema `suggestions`, pgvector).
+// Indexer and VectorLoader write them, and Recommender reads them. The catalogue and the stock are
+// read through their published views. Thread-safe. Methods with a deadline block on the database.
 class Store {
  public:
-  static constexpr size_t kWidth = 384;      // of the column
-  static constexpr size_t kAnchorsMax = 20;  // bounds the work of one question
+  static constexpr size_t kWidth = 384;  // Dimension of the vector column.
+  static constexpr size_t kAnchorsMax = 20;  // Bounds the cost of one neighbour query.
 
   Store(postgres::Pool& pool, std::string model_revision)
       : pool_(pool),
         model_revision_(std::move(model_revision)),
         neighbours_revision_(model_revision_) {}
 
-  // FailedPrecondition with one sentence when the pgvector here is older than 0.8.6 and than
-  // `accepted` (a version, or empty).
+  // Returns FailedPrecondition if pgvector is missing, or older than both 0.8.6 and `accepted` (a
+  // version, or empty).
   absl::Status check_pgvector(const std::string& accepted, base::Deadline deadline);
 
-  // A book whose vector is missing, of another model, or of an earlier revision of the book.
+  // A book that has no embedding from this model for its current revision.
   struct Pending {
     Book book;
     int64_t book_revision = 0;
-    std::string stored_hash;  // of this model's vector; empty when there is none
+    std::string stored_hash;  // Text hash of this model's outdated embedding, or empty.
   };
-  // In the order of ids, beginning after `after`.
+  // Returns up to `limit` pending books with ids above `after`, in id order.
   absl::StatusOr<std::vector<Pending>> pending(const std::string& after, size_t limit,
                                                base::Deadline deadline);
 
@@ -55,67 +55,73 @@ class Store {
     std::string text_hash;
     std::vector<float> vector;
   };
-  // Replaces what is there, unless that is of a later revision of the book.
+  // Inserts or replaces the embeddings, except where the stored one is for a later book revision.
   absl::Status save(std::span<const Embedded> books, base::Deadline deadline);
-  // The same for thousands, by COPY; in a transaction of its own.
+  // Like save(), but uses COPY in its own transaction. For thousands of books.
   absl::Status load(std::span<const Embedded> books, base::Deadline deadline);
 
-  // Says that this model is served here, and drops the vectors of those that nobody has served for
-  // kModelKept; the number of models dropped.
+  // use_model() marks this model as in use and deletes the embeddings of models that have been
+  // unused for kModelRetention. Returns the number of models deleted.
   static constexpr char kModelKept[] = "1 hour";
   absl::StatusOr<int64_t> use_model(base::Deadline deadline);
-  // An import takes the work over for kLoadingMs at a time; false from pending() on for others.
+  // An import holds a lease while it computes embeddings, and indexers pause while
+  // has_import_lease() is true. acquire_import_lease() takes or renews the lease for
+  // kImportLeaseMs. release_import_lease() also wakes the indexers.
   static constexpr base::DurationMs kLoadingMs = 60'000;
   absl::Status begin_loading(base::Deadline deadline);
   absl::Status end_loading(base::Deadline deadline);
   absl::StatusOr<bool> loading(base::Deadline deadline);
 
-  // The book changed and its text did not: the vector is good for this revision too.
+  // A book with a new revision but the same text, so that its embedding is still valid.
   struct Unchanged {
     std::string book_id;
     int64_t book_revision = 0;
   };
+  // Records the new revisions without recomputing the embeddings.
   absl::Status confirm(std::span<const Unchanged> books, base::Deadline deadline);
-  // Drops vectors of books that the catalogue no longer has.
+  // Deletes the embeddings of books that are no longer in the catalogue.
   absl::Status drop_orphans(base::Deadline deadline);
 
   struct IndexStatus {
     uint64_t books = 0;
-    uint64_t indexed = 0;  // with this model, at the book's present revision
-    uint64_t covered = 0;  // with this model, perhaps at an earlier revision
+    uint64_t indexed = 0;  // Books with this model's embedding for their current revision.
+    uint64_t covered = 0;  // Books with this model's embedding for any revision.
   };
+  // Counts books and embeddings, which reads every row. Also updates neighbours_revision().
   absl::StatusOr<IndexStatus> index_status(base::Deadline deadline);
 
-  // Which model's vectors add_near() compares with each other: the one that most books have, this
-  // one where it is level. Neighbours need no model, so they go on while a new one's are computed.
-  // As of the last index_status(); this model's before.
+  // Returns the model revision whose embeddings neighbour queries use: the one that covered the
+  // most books at the last index_status(). This model wins ties and is the initial value. Neighbour
+  // queries only compare stored vectors, so they keep working while a new model is being indexed.
   std::string neighbours_revision() const;
 
-  // What vectors say about some books: the ones that are in the catalogue, and the `per_book`
-  // nearest to each of the first kAnchorsMax, without any of `excluded`; by the vectors' index
-  // where there is one. Asked in a batch of the caller's, which tells read_near where its results
-  // are.
+  // Result of a neighbour query: the anchors that are in the catalogue, and the `per_book` nearest
+  // in-stock books to each of the first kAnchorsMax anchors, except those in `excluded`.
   struct Neighbourhood {
     std::vector<Book> anchors;
     std::vector<Candidate> candidates;
-    bool unknown = false;    // none of the books is in the catalogue
-    bool unindexed = false;  // none that is has a vector yet
+    bool unknown = false;  // No anchor is in the catalogue.
+    bool unindexed = false;  // No anchor has an embedding yet.
   };
   struct NearQuestion {
     std::vector<std::string> anchors;
     std::vector<std::string> excluded;
     size_t per_book = 0;
   };
+  // Positions of the results in the batch.
   struct NearPlaces {
     size_t anchors = 0, near = 0;
   };
-  // What is asked: $1 anchors, $2 excluded, $3 how many of each. Public for tests of its plan.
+  // The neighbour query's SQL. $1 is the anchors, $2 the excluded books and $3 the limit per
+  // anchor. Public so that tests can check its plan.
   struct NearStatement {
-    std::string revision;  // whose vectors it compares
-    bool indexed = false;  // by their index
+    std::string revision;  // Model revision whose embeddings it compares.
+    bool indexed = false;  // Uses the HNSW index.
     postgres::Statement statement;
   };
   NearStatement near_statement() const;
+  // Adds the statements for `query` to the caller's batch, using the HNSW index if there is one.
+  // Pass the return value and the batch's results to read_neighbours().
   NearPlaces add_near(postgres::Batch& batch, const NearQuestion& question) const;
   static Neighbourhood read_near(const std::vector<postgres::Result>& results, NearPlaces places);
 
@@ -124,10 +130,10 @@ class Store {
  private:
   postgres::Pool& pool_;
   const std::string model_revision_;
-  mutable std::mutex mutex_;  // guards what follows
+  mutable std::mutex mutex_;  // Guards the members below.
   std::string neighbours_revision_;
   bool neighbours_indexed_ = false;
-  // By revision and whether it is indexed. Never removed: statements in use refer to them.
+  // Keyed by revision and index use. Entries are never removed, because statements point into them.
   mutable std::map<std::pair<std::string, bool>, std::string> near_sql_;
 };
 

@@ -34,7 +34,7 @@ class SuggestionsStore : public testing::Test {
     EXPECT_TRUE(found.ok()) << found.status();
     return found.value_or(std::vector<Store::Pending>{});
   }
-  // What the indexer does, with a vector of our choice.
+  // Stores a book with the given embedding, as the indexer would.
   void index(const Book& book, std::vector<float> vector, int64_t stock = 5) {
     catalogue_->put(book, stock);
     const int64_t revision = revision_of(book.id);
@@ -67,7 +67,7 @@ class SuggestionsStore : public testing::Test {
   std::optional<Store> store_;
 };
 
-TEST_F(SuggestionsStore, WhatIsMissingChangedOrOfAnotherModelIsPending) {
+TEST_F(SuggestionsStore, PendingListsNewChangedAndOtherModelBooks) {
   catalogue_->put(book("a"));
   ASSERT_EQ(pending(*store_).size(), 1u);
   EXPECT_EQ(pending(*store_)[0].book, book("a"));
@@ -84,10 +84,10 @@ TEST_F(SuggestionsStore, WhatIsMissingChangedOrOfAnotherModelIsPending) {
 
   Store other(TestDatabase::shared().pool(), "model.2");
   ASSERT_EQ(pending(other).size(), 1u);
-  EXPECT_EQ(pending(other)[0].stored_hash, "") << "a hash of another model's vector says nothing";
+  EXPECT_EQ(pending(other)[0].stored_hash, "") << "another model's hash must not be returned";
 }
 
-TEST_F(SuggestionsStore, AnOldVectorNeverReplacesANewerOne) {
+TEST_F(SuggestionsStore, SaveIgnoresOlderBookRevision) {
   index(book("a"), TestCatalogue::direction(0));
   index(book("b"), TestCatalogue::direction(0));
   index(book("c"), TestCatalogue::direction(1));
@@ -98,7 +98,7 @@ TEST_F(SuggestionsStore, AnOldVectorNeverReplacesANewerOne) {
   EXPECT_NEAR(found.candidates.at(0).similarities.at(0).second, 1, 1e-6);
 }
 
-TEST_F(SuggestionsStore, TheNearestOfEachBookOfTheCartAreFoundWithAllTheirSimilarities) {
+TEST_F(SuggestionsStore, ReturnsNeighboursWithSimilarityToEveryAnchor) {
   index(book("sea"), TestCatalogue::direction(0));
   index(book("cats"), TestCatalogue::direction(100));
   index(book("near_sea"), TestCatalogue::direction(0, 0.2f));
@@ -115,7 +115,7 @@ TEST_F(SuggestionsStore, TheNearestOfEachBookOfTheCartAreFoundWithAllTheirSimila
   EXPECT_EQ(found.anchors.size(), 2u);
 }
 
-TEST_F(SuggestionsStore, VectorsOfAnotherModelAreNeverCompared) {
+TEST_F(SuggestionsStore, NeverComparesEmbeddingsOfDifferentModels) {
   index(book("a"), TestCatalogue::direction(0));
   index(book("b"), TestCatalogue::direction(0, 0.1f));
   Store other(TestDatabase::shared().pool(), "model.2");
@@ -128,7 +128,7 @@ TEST_F(SuggestionsStore, VectorsOfAnotherModelAreNeverCompared) {
   EXPECT_GT(found.candidates[0].similarities[0].second, 0.9);
 }
 
-TEST_F(SuggestionsStore, TheCartAndWhatIsSoldOutStayOutAndOthersMoveUp) {
+TEST_F(SuggestionsStore, ExcludesCartAndSoldOutBooksBeforeLimit) {
   index(book("a"), TestCatalogue::direction(0));
   index(book("b"), TestCatalogue::direction(0, 0.1f));
   index(book("c"), TestCatalogue::direction(0, 0.2f), /*stock=*/0);
@@ -138,7 +138,7 @@ TEST_F(SuggestionsStore, TheCartAndWhatIsSoldOutStayOutAndOthersMoveUp) {
   EXPECT_THAT(candidate_ids({"a", "b"}, 1), ElementsAre("c"));
 }
 
-TEST_F(SuggestionsStore, ACartOfManyBooksIsSpokenForByTheFirst) {
+TEST_F(SuggestionsStore, LargeCartUsesOnlyFirstAnchors) {
   std::vector<std::string> cart;
   for (size_t i = 0; i <= Store::kAnchorsMax; ++i) {
     cart.push_back("cart_" + std::to_string(i));
@@ -150,7 +150,7 @@ TEST_F(SuggestionsStore, ACartOfManyBooksIsSpokenForByTheFirst) {
   EXPECT_EQ(found.candidates[0].similarities.size(), Store::kAnchorsMax);
 }
 
-TEST_F(SuggestionsStore, SaysWhetherACartIsUnknownOrOnlyNotIndexedYet) {
+TEST_F(SuggestionsStore, DistinguishesUnknownFromUnindexedAnchors) {
   catalogue_->put(book("a"));
   EXPECT_TRUE(near({"nobody"}, 5).unknown);
   const auto unindexed = near({"a"}, 5);
@@ -158,7 +158,7 @@ TEST_F(SuggestionsStore, SaysWhetherACartIsUnknownOrOnlyNotIndexedYet) {
   EXPECT_TRUE(unindexed.unindexed);
 }
 
-TEST_F(SuggestionsStore, CountsWhatIsIndexedAndDropsWhatTheCatalogueDropped) {
+TEST_F(SuggestionsStore, CountsIndexedBooksAndDropsOrphans) {
   index(book("a"), TestCatalogue::direction(0));
   catalogue_->put(book("b"));
   auto status = store_->index_status(deadline());
@@ -171,9 +171,9 @@ TEST_F(SuggestionsStore, CountsWhatIsIndexedAndDropsWhatTheCatalogueDropped) {
   EXPECT_EQ(store_->index_status(deadline())->indexed, 0u);
 }
 
-TEST_F(SuggestionsStore, RefusesAnOldPgvectorUnlessItIsAccepted) {
+TEST_F(SuggestionsStore, RejectsOldPgvectorUnlessAccepted) {
   const auto rename = [&](const std::string& version) {
-    // Only the version's name is looked at; nothing else of the extension changes.
+    // The check reads only the version string, so nothing else needs to change.
     return TestDatabase::shared().pool().query(
         {"UPDATE pg_extension SET extversion = $1 WHERE extname = 'vector'"}, {version},
         deadline());

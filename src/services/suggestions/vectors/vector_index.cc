@@ -13,7 +13,7 @@ namespace {
 
 constexpr char kSchema[] = "suggestions.";
 constexpr base::DurationMs kAskMs = 10'000;
-// A vector in half precision with its links, and room to spare.
+// Size of one halfvec with its HNSW links, plus headroom.
 constexpr uint64_t kBytesPerVector = 1'400;
 constexpr uint64_t kMemoryMinMb = 64, kMemoryMaxMb = 2'000;
 
@@ -74,7 +74,7 @@ absl::Status VectorIndex::build(uint64_t vectors, int workers) const {
   const base::SteadyMs started_ms = clock_.steady_ms();
   absl::Status made;
   for (const int tried : {workers, 0}) {
-    // One that was cut short is left over and of no use.
+    // An interrupted build leaves an invalid index behind.
     BOOKSTORE_RETURN_IF_ERROR(session->run(
         absl::StrCat("DROP INDEX CONCURRENTLY IF EXISTS suggestions.", name_), deadline));
     BOOKSTORE_RETURN_IF_ERROR(
@@ -88,12 +88,12 @@ absl::Status VectorIndex::build(uint64_t vectors, int workers) const {
     if (made.ok() || made.code() != absl::StatusCode::kResourceExhausted) break;
   }
   if (made.ok()) {
-    telemetry::log(telemetry::Level::kInfo, "vector_index_made",
+    telemetry::log(telemetry::Level::kInfo, "vector_index_built",
                    {{"name", name_},
                     {"vectors", std::to_string(vectors)},
                     {"ms", std::to_string(clock_.steady_ms() - started_ms)}});
   }
-  return base::annotate(made, "the vectors' index");
+  return base::annotate(made, "building the HNSW index");
 }
 
 }  // namespace bookstore::suggestions

@@ -11,34 +11,34 @@
 
 namespace bookstore::suggestions {
 
-// A revision stands in statements, where it cannot be a parameter: CHECKs that it has letters,
-// digits and "._:-+/" alone.
+// CHECKs that the revision has 1 to 200 characters, all of them letters, digits or "._:-+/". This
+// makes it safe to use as a literal in SQL, where it cannot be a parameter.
 void check_revision(const std::string& model_revision);
 
-// The HNSW index over one model's vectors, in half precision, by inner product. It is made after
-// the vectors are loaded, while readers and writers go on. One thread at a time; a connection of
-// its own for each call.
+// Manages the partial HNSW index over one model's embeddings (halfvec, inner product). The index is
+// built concurrently after the embeddings are loaded, without blocking readers or writers. Each
+// call opens its own connection. Not thread-safe.
 class VectorIndex {
  public:
-  // Comparing with fewer takes 4 ms at most and misses nothing; from here on the index takes less
-  // than half of that (docs/measurements/search.md).
+  // Minimum number of embeddings for building an index. Below it, an exact scan takes at most 4 ms;
+  // from there on the index takes less than half of that (docs/measurements/search.md).
   static constexpr uint64_t kVectorsMin = 2'000;
-  // HNSW's links of a vector, and candidates looked at to choose them.
+  // The HNSW parameters m (links per node) and ef_construction (candidate list size).
   static constexpr int kLinks = 16;
   static constexpr int kEfConstruction = 256;
   static constexpr base::DurationMs kBuildMs = 3'600'000;
 
-  // `model_revision` as for VectorSearch. The clock outlives the index.
+  // `model_revision` must pass check_revision(). `clock` must outlive this object.
   VectorIndex(std::string conninfo, std::string model_revision, const base::Clock& clock);
 
-  // Whether it is there, whole and of the right operator class.
+  // Returns true if the index exists, is valid and has the expected operator class.
   absl::StatusOr<bool> usable() const;
-  // The same of any model's, asked over a connection that is there.
+  // Like usable(), but for any model and on an existing connection.
   static absl::StatusOr<bool> usable(postgres::Connection& connection,
                                      const std::string& model_revision, base::Deadline deadline);
-  // Makes it if it is not usable; `vectors` decides how much memory the server may take, `workers`
-  // how many processes beside one. Where the server's shared memory is too small for those it is
-  // made by one alone.
+  // Builds the index unless it is usable or already being built. `vectors` is the number of
+  // embeddings and determines maintenance_work_mem. `workers` is the number of additional parallel
+  // workers. Retries without them if the server runs out of shared memory.
   absl::Status build(uint64_t vectors, int workers) const;
 
   const std::string& name() const { return name_; }
@@ -46,7 +46,7 @@ class VectorIndex {
  private:
   const std::string conninfo_;
   const std::string model_revision_;
-  const std::string name_;  // within the schema
+  const std::string name_;  // Without the schema prefix.
   const base::Clock& clock_;
 };
 

@@ -13,7 +13,7 @@ namespace {
 
 using suggestions::Store;
 
-// Computed and kept at once: some seconds of work, 1.5 MB of vectors.
+// Books per batch: a few seconds of work and 1.5 MB of vectors.
 constexpr size_t kStep = 1'000;
 constexpr base::DurationMs kLoadStatementMs = 60'000;
 
@@ -27,7 +27,7 @@ absl::StatusOr<std::unique_ptr<VectorLoader>> VectorLoader::open(
     const embedding::ModelChoice& choice, const std::string& conninfo, postgres::Pool& pool) {
   BOOKSTORE_ASSIGN_OR_RETURN(auto model, embedding::load_chosen(choice));
   if (model.width() != Store::kWidth)
-    return absl::FailedPreconditionError("the model's vectors are not 384 wide");
+    return absl::FailedPreconditionError("the model's embedding dimension must be 384");
   return std::unique_ptr<VectorLoader>(new VectorLoader(std::move(model), conninfo, pool));
 }
 
@@ -71,7 +71,8 @@ absl::Status VectorLoader::compute(uint64_t missing, LoadedVectors& loaded,
   return absl::OkStatus();
 }
 
-// The vectors of the books after `last`, which it moves on; empty after the last one.
+// Embeds the next batch of pending books with ids above `last` and returns how many were computed.
+// Sets `last` to the batch's last id, or to "" if there were none.
 absl::StatusOr<uint64_t> VectorLoader::load_after(std::string& last,
                                                   const std::function<void(size_t)>& done) {
   const auto deadline = [&] { return base::Deadline::after(pool_.clock(), kLoadStatementMs); };

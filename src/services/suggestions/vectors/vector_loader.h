@@ -13,25 +13,27 @@
 
 namespace bookstore::suggestions {
 
+// Statistics of one VectorLoader::run().
 struct LoadedVectors {
   uint64_t computed = 0;
-  uint64_t kept = 0;  // books that had theirs
+  uint64_t kept = 0;  // Books whose embedding was already up to date.
   base::DurationMs computed_ms = 0;
-  bool indexed = false;  // they have an index
+  bool indexed = false;  // The catalogue is large enough to have an HNSW index.
   base::DurationMs index_ms = 0;
 };
 
-// Computes the vectors that books have not got, for an import of many: on every core, written by
-// COPY, the index made afterwards. Meanwhile the suggestions service leaves it the work. One
-// thread.
+// Computes the missing embeddings after a bulk import. Uses all cores, writes with COPY and builds
+// the HNSW index afterwards. Holds the import lease meanwhile, which pauses the service's Indexer.
+// Not thread-safe.
 class VectorLoader {
  public:
-  // Loads the model. The pool outlives the loader.
+  // Loads the model. `pool` must outlive the loader.
   static absl::StatusOr<std::unique_ptr<VectorLoader>> open(const embedding::ModelChoice& choice,
                                                             const std::string& conninfo,
                                                             postgres::Pool& pool);
 
-  // Everything that is missing now. What is done is kept, so that the next run goes on from there.
+  // Embeds all pending books. Each batch is committed separately, so an interrupted run can be
+  // resumed.
   absl::StatusOr<LoadedVectors> run(const std::function<void(const base::Progress&)>& progress);
 
  private:

@@ -12,11 +12,11 @@
 namespace bookstore::suggestions {
 namespace {
 
-// Nearly every row is read: in the order in which they lie.
+// The exact search reads nearly every row, so a sequential scan is allowed.
 constexpr postgres::Statement kScanSettings{"SELECT set_config('enable_seqscan', 'on', true)"};
 
-// <#> is the negative inner product, and vectors have length 1. Each row's is computed once, below
-// the sort, and the vector itself goes no further.
+// <#> is the negative inner product, and the vectors have unit length. The subquery computes each
+// distance once, below the sort, so that the vectors themselves are not sorted.
 std::string scan_sql(const std::string& revision, bool filters) {
   return absl::StrCat(
       "SELECT book_id, -distance AS similarity FROM ("
@@ -27,7 +27,8 @@ std::string scan_sql(const std::string& revision, bool filters) {
       "' FILTERS ORDER BY distance, e.book_id LIMIT $2) near ORDER BY distance, book_id");
 }
 
-// Gives the number of books that passed with every row, and no book when they were too many.
+// Returns the number of matching books in every row. If it exceeds $3, the only row has a null
+// book_id.
 std::string filtered_sql(const std::string& revision) {
   return absl::StrCat(
       "WITH passed AS MATERIALIZED ("
@@ -44,7 +45,7 @@ std::string filtered_sql(const std::string& revision) {
       "ORDER BY near.distance, near.book_id");
 }
 
-// The index goes by half precision.
+// Orders by halfvec distance to match the index, then re-ranks by the single-precision distance.
 std::string index_sql(const std::string& revision, size_t rerank, bool filters) {
   return absl::StrCat(
       "WITH near AS MATERIALIZED (SELECT e.book_id, e.embedding <#> $1::vector AS distance "
@@ -139,7 +140,7 @@ absl::StatusOr<std::vector<Near>> VectorSearch::nearest(std::span<const float> v
   BOOKSTORE_CHECK(limit >= 1 && limit <= kNearestMax, limit);
   if (!indexed_) return exact(vector, filters, limit, deadline);
   std::vector<Near> near;
-  {  // the connection goes back before another is asked for
+  {  // Releases the connection before exact() acquires one.
     BOOKSTORE_ASSIGN_OR_RETURN(auto lease, pool_.acquire(deadline));
     if (filters.any()) {
       BOOKSTORE_ASSIGN_OR_RETURN(auto few, filtered(*lease, vector, filters, limit, deadline));
@@ -147,7 +148,8 @@ absl::StatusOr<std::vector<Near>> VectorSearch::nearest(std::span<const float> v
     }
     BOOKSTORE_ASSIGN_OR_RETURN(near, by_index(*lease, vector, filters, limit, deadline));
   }
-  // HNSW's scan has an end of its own: what it left out, comparing everything finds.
+  // An iterative HNSW scan can stop at its own limits. Falls back to the exact search if it
+  // returned too few rows.
   if (near.size() >= limit) return near;
   return exact(vector, filters, limit, deadline);
 }

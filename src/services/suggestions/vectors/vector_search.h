@@ -19,50 +19,52 @@ namespace bookstore::suggestions {
 
 struct Near {
   std::string book_id;
-  double similarity = 0;  // the cosine
+  double similarity = 0;  // Cosine similarity.
 };
 
-// Finds the books whose vectors of one model are nearest to a vector of the same model. Any thread;
-// blocks in the database.
+// Nearest-neighbour search over one model's embeddings, used by SearchService. The query vector
+// must come from the same model. Thread-safe. Blocks on the database.
 //
-// Three ways, each a statement whose plan is tested:
-//   scan      every vector, exactly; while there is no index
-//   index     HNSW over half precision, then the candidates again in single precision; with
-//             filters it goes on until enough have passed them
-//   filtered  the books that pass the filters, exactly; when those are few
-// All give the same books but for what HNSW misses, and always as many as there are.
+// There are three strategies, each with a statement whose plan is tested:
+// - scan: exact search over all embeddings, used while there is no index.
+// - index: HNSW search in half precision, re-ranked in single precision. With filters, it scans
+//   iteratively until enough books match.
+// - filtered: exact search over the books that match the filters, used if there are few.
+//
+// Results differ only where HNSW misses a neighbour. There are fewer than `limit` only if fewer
+// books match.
 class VectorSearch {
  public:
   static constexpr size_t kNearestMax = 100;
-  // Up to so many books that pass the filters are compared one by one: about 3 µs each.
+  // Maximum number of matching books for the filtered strategy. Each costs about 3 µs.
   static constexpr int64_t kFilteredMax = 2'000;
 
-  // `model_revision` passes check_revision(): it stands in the statements, where the planner needs
-  // it to choose the index of that model.
+  // `model_revision` must pass check_revision(). It is a literal in the statements, so that the
+  // planner can use that model's partial index. `pool` must outlive this object.
   VectorSearch(postgres::Pool& pool, std::string model_revision, int ef_search = kEfSearch);
   ~VectorSearch();
 
-  // Nearest first; `limit` 1..kNearestMax; ids break ties.
+  // Returns the nearest books first, with ties broken by id. `limit` must be 1..kNearestMax.
   absl::StatusOr<std::vector<Near>> nearest(std::span<const float> vector,
                                             const catalogue::Filters& filters, size_t limit,
                                             base::Deadline deadline) const;
-  // Every vector compared, whatever index there is: what the others are measured against.
+  // Like nearest(), but always scans all embeddings. This is the ground truth for measuring recall.
   absl::StatusOr<std::vector<Near>> exact(std::span<const float> vector,
                                           const catalogue::Filters& filters, size_t limit,
                                           base::Deadline deadline) const;
 
-  // Whether the model's index can be used: told by who makes it. Any thread.
+  // Enables or disables use of the HNSW index. ServedModel calls it after checking the index.
   void set_indexed(bool indexed) { indexed_ = indexed; }
   bool indexed() const { return indexed_; }
   const std::string& model_revision() const { return model_revision_; }
 
-  // The statements, for tests of their plans; each takes the vector as $1, then the filters'
-  // values.
+  // Exposed so that tests can check the plans. $1 is the query vector, and the filter values come
+  // last.
   struct Statements;
   const Statements& statements() const { return *statements_; }
 
  private:
-  // Empty: more books pass than are compared one by one.
+  // Returns nullopt if more than kFilteredMax books match the filters.
   absl::StatusOr<std::optional<std::vector<Near>>> filtered(postgres::Connection& connection,
                                                             std::span<const float> vector,
                                                             const catalogue::Filters& filters,
@@ -80,18 +82,19 @@ class VectorSearch {
   std::atomic<bool> indexed_{false};
 };
 
-// How many of the nearest by half precision are compared again in single precision; a constant in
-// the statement, so that the planner knows how few are wanted.
+// Numbers of half-precision candidates that are re-ranked in single precision. Each has its own
+// statement with a literal LIMIT, so that the planner can see how few rows are needed.
 inline constexpr size_t kRerankClasses[] = {20, 60, 110};
 
 struct VectorSearch::Statements {
-  catalogue::FilteredStatement scan;                // $2: how many
-  catalogue::FilteredStatement filtered;            // $2: how many, $3: how many may pass
-  std::vector<catalogue::FilteredStatement> index;  // by kRerankClasses; $2: how many
+  catalogue::FilteredStatement scan;  // $2: limit.
+  catalogue::FilteredStatement filtered;  // $2: limit, $3: maximum matching books.
+  std::vector<catalogue::FilteredStatement> index;  // Parallel to kRerankClasses. $2: limit.
 };
 
-// The smallest class with room for `limit` and ten more: half precision errs by 2^-11, which only
-// changes the order of neighbours that are nearly alike, and each row more is read and converted.
+// Returns the index of the smallest entry of kRerankClasses that is at least `limit` + 10. That
+// margin suffices because half precision has a relative error of 2^-11, which only reorders near
+// ties. Every extra row must be read and converted.
 size_t rerank_class(size_t limit);
 
 }  // namespace bookstore::suggestions

@@ -1,5 +1,4 @@
-// Nearest books by every way: the same answers, always as many as there are, and the plans that the
-// database makes of the statements.
+// Tests the recall, result count and query plan of each search strategy.
 #include "suggestions/vectors/vector_search.h"
 
 #include <gmock/gmock.h>
@@ -27,12 +26,13 @@ using testing::Not;
 
 constexpr char kRevision[] = "model.1";
 constexpr int kBooks = 6'000;
-// Every second book is "en", every tenth has "tenth", every thousandth "thousandth".
+// Every second book has the language "en". Every tenth has the subject "tenth", and every
+// thousandth also "thousandth".
 const Filters kHalf{.language = "en"};
 const Filters kThousandth{.subject = "thousandth"};
 
-// Like those of texts, vectors fill few of the directions that there are: twelve, and a little
-// noise.
+// Returns a unit vector from a 12-dimensional subspace plus noise, which mimics the low intrinsic
+// dimension of text embeddings.
 std::vector<float> random_unit(std::mt19937& engine) {
   std::normal_distribution<float> normal;
   std::vector<float> vector(Store::kWidth);
@@ -48,7 +48,7 @@ std::vector<float> random_unit(std::mt19937& engine) {
   return vector;
 }
 
-// The database is filled once: thousands of vectors and an index over them.
+// Fills the database once per suite with thousands of embeddings and an HNSW index.
 class VectorSearchTest : public testing::Test {
  protected:
   static void SetUpTestSuite() {
@@ -107,7 +107,8 @@ class VectorSearchTest : public testing::Test {
     EXPECT_TRUE(near.ok()) << near.status();
     return near.value_or(std::vector<Near>{});
   }
-  // What the server would do, in the settings of the search.
+  // Returns the statement's EXPLAIN output, optionally under the planner settings for index
+  // searches.
   static std::string plan(const postgres::Statement& statement, const Filters& filters,
                           std::vector<std::string> numbers, bool index_settings) {
     std::mt19937 engine(3);
@@ -118,7 +119,7 @@ class VectorSearchTest : public testing::Test {
     if (filters.price_minor_max) values.push_back(std::to_string(*filters.price_minor_max));
     return plan(statement, values, index_settings);
   }
-  // With the parameters' values written out.
+  // Substitutes `values` for the parameters and returns the EXPLAIN output.
   static std::string plan(const postgres::Statement& statement,
                           const std::vector<std::string>& values, bool index_settings) {
     std::string sql(statement.sql);
@@ -156,7 +157,7 @@ double recall(const std::vector<Near>& near, const std::vector<Near>& truth) {
   return static_cast<double>(found) / static_cast<double>(truth.size());
 }
 
-TEST_F(VectorSearchTest, TheIndexMissesLittleAtAnySelectivityAndAlwaysGivesEnough) {
+TEST_F(VectorSearchTest, IndexHasHighRecallAndFullResultsAtAnySelectivity) {
   std::mt19937 engine(2);
   const std::vector<Filters> filters = {
       {}, kHalf, {.subject = "tenth"}, {.price_minor_max = 100 + kBooks}, {.in_stock = true}};
@@ -169,20 +170,21 @@ TEST_F(VectorSearchTest, TheIndexMissesLittleAtAnySelectivityAndAlwaysGivesEnoug
       EXPECT_EQ(near.size(), 10u);
       total += recall(near, truth);
     }
-    EXPECT_GE(total / kQuestions, 0.95);  // of real texts: docs/measurements/search.md
+    // For recall on real texts, see docs/measurements/search.md.
+    EXPECT_GE(total / kQuestions, 0.95);
   }
 }
 
-TEST_F(VectorSearchTest, FewBooksAreComparedOneByOneAndAllAreFound) {
+TEST_F(VectorSearchTest, SelectiveFilterUsesExactSearch) {
   std::mt19937 engine(4);
   const auto question = random_unit(engine);
   const auto near = nearest(question, kThousandth), truth = exact(question, kThousandth);
-  ASSERT_EQ(near.size(), 6u) << "as many as there are";
+  ASSERT_EQ(near.size(), 6u) << "all matching books must be returned";
   for (size_t i = 0; i < near.size(); ++i) EXPECT_EQ(near[i].book_id, truth[i].book_id);
   EXPECT_TRUE(nearest(question, {.subject = "none"}).empty());
 }
 
-TEST_F(VectorSearchTest, WhatIsThereIsItsOwnNearest) {
+TEST_F(VectorSearchTest, StoredVectorIsItsOwnNearestNeighbour) {
   std::mt19937 engine(1);
   const auto first = random_unit(engine);
   for (const size_t limit : {size_t{1}, size_t{10}, size_t{50}, VectorSearch::kNearestMax}) {
@@ -196,7 +198,7 @@ TEST_F(VectorSearchTest, WhatIsThereIsItsOwnNearest) {
   }
 }
 
-TEST_F(VectorSearchTest, HoweverNarrowTheIndexLooksThereAreAsManyAsAskedFor) {
+TEST_F(VectorSearchTest, ReturnsFullLimitWithSmallEfSearch) {
   VectorSearch narrow(database().pool(), kRevision, /*ef_search=*/1);
   narrow.set_indexed(true);
   std::mt19937 engine(5);
@@ -208,10 +210,10 @@ TEST_F(VectorSearchTest, HoweverNarrowTheIndexLooksThereAreAsManyAsAskedFor) {
   }
 }
 
-TEST_F(VectorSearchTest, PlansAreTheIntendedOnes) {
+TEST_F(VectorSearchTest, StatementsUseExpectedPlans) {
   const auto& statements = search_.statements();
   const std::string hnsw = VectorIndex(database().conninfo(), kRevision, database().clock()).name();
-  // By the index: it gives the order, and filters are looked up by primary key as it goes.
+  // Index strategy: HNSW provides the order, and filters are evaluated by primary key lookups.
   for (size_t rerank = 0; rerank < std::size(kRerankClasses); ++rerank) {
     EXPECT_THAT(plan(statements.index[rerank]({}), {}, {"10"}, true),
                 HasSubstr("Index Scan using " + hnsw));
@@ -228,7 +230,8 @@ TEST_F(VectorSearchTest, PlansAreTheIntendedOnes) {
     EXPECT_THAT(text, HasSubstr("Index Scan using " + hnsw));
     EXPECT_THAT(text, HasSubstr("using book_pkey"));
   }
-  // Compared one by one: the filter's own index chooses the books, the primary key their vectors.
+  // Filtered strategy: the filter's index selects the books, and embeddings are fetched by primary
+  // key.
   EXPECT_THAT(plan(statements.filtered(kHalf), kHalf, {"10", "2000"}, false),
               HasSubstr("book_by_language"));
   EXPECT_THAT(plan(statements.filtered(kThousandth), kThousandth, {"10", "2000"}, false),
@@ -241,12 +244,12 @@ TEST_F(VectorSearchTest, PlansAreTheIntendedOnes) {
     EXPECT_THAT(text, HasSubstr("book_embedding_pkey"));
     EXPECT_THAT(text, Not(HasSubstr(hnsw)));
   }
-  // Everything: never by the index, which might miss.
+  // Scan strategy: must not use the approximate index.
   EXPECT_THAT(plan(statements.scan({}), {}, {"10"}, false), Not(HasSubstr(hnsw)));
   EXPECT_THAT(plan(statements.scan(kHalf), kHalf, {"10"}, false), Not(HasSubstr(hnsw)));
 }
 
-TEST_F(VectorSearchTest, NeighboursOfACartAreFoundByTheIndexToo) {
+TEST_F(VectorSearchTest, NeighbourQueryUsesIndex) {
   Store store(database().pool(), kRevision);
   const Store::NearQuestion question{{"b2", "b3"}, {"b2", "b3"}, 10};
   const auto ask = [&] {
@@ -264,7 +267,7 @@ TEST_F(VectorSearchTest, NeighboursOfACartAreFoundByTheIndexToo) {
     }
     return ids;
   };
-  EXPECT_FALSE(store.near_statement().indexed) << "nobody has looked yet";
+  EXPECT_FALSE(store.near_statement().indexed) << "index_status() has not been called yet";
   const auto exact = ask();
   ASSERT_TRUE(store.index_status(deadline()).ok());
   const auto near = store.near_statement();
@@ -280,23 +283,23 @@ TEST_F(VectorSearchTest, NeighboursOfACartAreFoundByTheIndexToo) {
               HasSubstr("Index Scan using " + hnsw));
 }
 
-TEST_F(VectorSearchTest, TheSelfTestFindsNothingUntilSomethingIsWrong) {
+TEST_F(VectorSearchTest, IntegrityCheckDetectsMissingAndNonUnitEmbeddings) {
   const auto test = [&](uint64_t covered) {
-    // Each run reads a part of the vectors.
+    // Each run checks only part of the embeddings.
     SelfTest self_test(database().pool(), search_);
     std::string fault;
     for (int64_t read = 0; read <= kBooks && fault.empty(); read += SelfTest::kReadMax) {
       const auto found = self_test.run({kBooks, kBooks, covered}, deadline());
       EXPECT_TRUE(found.ok()) << found.status();
-      fault = found.value_or("not asked");
+      fault = found.value_or("check failed to run");
     }
     return fault;
   };
   EXPECT_EQ(test(kBooks), "");
-  EXPECT_THAT(test(kBooks + 1), HasSubstr("6001 were counted"));
+  EXPECT_THAT(test(kBooks + 1), HasSubstr("expected 6001"));
   run("UPDATE suggestions.book_embedding SET embedding = embedding * embedding "
       "WHERE book_id = 'b5'");
-  EXPECT_THAT(test(kBooks), HasSubstr("not of length 1"));
+  EXPECT_THAT(test(kBooks), HasSubstr("do not have unit length"));
   std::mt19937 engine(1);
   std::vector<float> fifth;
   for (int i = 0; i < 5; ++i) fifth = random_unit(engine);
@@ -305,10 +308,10 @@ TEST_F(VectorSearchTest, TheSelfTestFindsNothingUntilSomethingIsWrong) {
   EXPECT_EQ(test(kBooks), "");
 }
 
-TEST_F(VectorSearchTest, AnIndexIsMadeOnceAndMadeAgainWhenItIsGone) {
+TEST_F(VectorSearchTest, IndexBuildIsIdempotentAndPerModel) {
   const VectorIndex index(database().conninfo(), kRevision, database().clock());
   EXPECT_TRUE(*index.usable());
-  EXPECT_TRUE(index.build(kBooks, 0).ok()) << "nothing to do";
+  EXPECT_TRUE(index.build(kBooks, 0).ok()) << "building an existing index must succeed";
   const VectorIndex other(database().conninfo(), "model.2", database().clock());
   EXPECT_NE(index.name(), other.name());
   EXPECT_FALSE(*other.usable());

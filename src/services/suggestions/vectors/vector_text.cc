@@ -17,8 +17,8 @@ std::string vector_text(std::span<const float> vector) {
   return text;
 }
 
-// vector_recv: the number of floats and a reserved number in two bytes each, then the floats; all
-// of them big-endian.
+// Input format of vector_recv: a 16-bit dimension, a reserved 16-bit field, then the floats, all
+// big-endian.
 postgres::Bytes vector_bytes(std::span<const float> vector) {
   std::string bytes;
   bytes.reserve(4 + 4 * vector.size());

@@ -7,10 +7,11 @@
 
 namespace bookstore::suggestions {
 
-// pgvector's text form of a vector, exact for a float: "[0.5,-0.25]".
+// Returns pgvector's text format, such as "[0.5,-0.25]". Floats round-trip exactly.
 std::string vector_text(std::span<const float> vector);
 
-// Its binary form, for a parameter `$1::vector`: what the server reads in no time.
+// Returns pgvector's binary format for a `$1::vector` parameter. The server parses it much faster
+// than text.
 postgres::Bytes vector_bytes(std::span<const float> vector);
 
 }  // namespace bookstore::suggestions

@@ -15,7 +15,7 @@ using postgres::Transaction;
 
 constexpr base::DurationMs kLookAgainMs = 50;
 
-// What each owner says is wrong in its own house.
+// Violations that inventory and payment each find in their own schema.
 constexpr Statement kStock{
     "SELECT name, subject, expected, found, count(*) OVER () AS wrong "
     "FROM inventory.published_audit ORDER BY name, subject LIMIT $1"};
@@ -23,8 +23,9 @@ constexpr Statement kMoney{
     "SELECT name, subject, expected, found, count(*) OVER () AS wrong "
     "FROM payment.published_audit ORDER BY name, subject LIMIT $1"};
 
-// What they must agree on: the order's end, what became of its books and of its money. An order
-// that is parked, or under way, may be anywhere between; one that is under way is a finding itself.
+// Cross-service invariants: an order's state must agree with its stock hold and its payment. An
+// order that is in flight or needs attention may be in any intermediate state. If $2 is true, an
+// in-flight order is itself a violation.
 constexpr Statement kOrders{
     "WITH captures AS ("
     "  SELECT split_part(authorisation, ':', 1) AS order_id, count(*) AS n,"
@@ -39,7 +40,7 @@ constexpr Statement kOrders{
     "  FULL JOIN payment.published_payments p USING (order_id)"
     "  FULL JOIN captures c USING (order_id)), "
     "wrong AS ("
-    "  SELECT 'ended' AS name, order_id AS subject, 'an end, or parked with a reason' AS expected,"
+    "  SELECT 'ended' AS name, order_id AS subject, 'a final state or an attention reason' AS expected,"
     "         state AS found FROM counted"
     "  WHERE ($2 AND state IN ('submitting', 'accepted', 'executing'))"
     "     OR (state = 'needs_attention' AND coalesce(reason, '') = '')"
@@ -55,7 +56,7 @@ constexpr Statement kOrders{
     "  UNION ALL"
     "  SELECT 'executed', order_id,"
     "         CASE WHEN state = 'completed' THEN 'books and payment committed'"
-    "              ELSE 'books and payment given up, or never asked for' END,"
+    "              ELSE 'books and payment aborted or never prepared' END,"
     "         format('books %s, payment %s; order %s', hold, payment, state) FROM counted"
     "  WHERE state NOT IN ('submitting', 'accepted', 'executing', 'needs_attention')"
     "    AND NOT CASE WHEN state = 'completed' THEN (hold, payment) = ('committed', 'committed')"
@@ -102,7 +103,7 @@ absl::Status look(Transaction& transaction, const Statement& question,
 }  // namespace
 
 std::string AuditReport::to_string() const {
-  std::string text = absl::StrCat(wrong, wrong == 1 ? " thing is" : " things are", " wrong\n");
+  std::string text = absl::StrCat(wrong, wrong == 1 ? " violation\n" : " violations\n");
   for (const AuditFinding& finding : findings) {
     absl::StrAppend(&text, finding.name, " ", finding.subject, ": expected ", finding.expected,
                     ", found ", finding.found, "\n");
@@ -121,7 +122,7 @@ json::Object AuditReport::to_json() const {
   }
   json::Object counts;
   for (const auto& [name, n] : figures) counts[name] = n;
-  return {{"ok", ok()}, {"wrong", wrong}, {"findings", wrong_things}, {"figures", counts}};
+  return {{"ok", ok()}, {"violations", wrong}, {"findings", wrong_things}, {"counts", counts}};
 }
 
 absl::StatusOr<AuditReport> audit(postgres::Pool& pool, base::Deadline deadline,
@@ -153,7 +154,7 @@ absl::Status wait_for_rest(postgres::Pool& pool, base::Deadline deadline) {
       for (const auto row : under_way) {
         absl::StrAppend(&left, left.empty() ? "" : ", ", row.int64("n"), " ", row.text("state"));
       }
-      return absl::DeadlineExceededError("orders are still under way: " + left);
+      return absl::DeadlineExceededError("orders are still in flight: " + left);
     }
     std::this_thread::sleep_for(std::chrono::milliseconds(kLookAgainMs));
   }

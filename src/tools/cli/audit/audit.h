@@ -13,41 +13,45 @@
 
 namespace bookstore::cli {
 
-// One thing that is not as it must be.
+// One violation of an invariant.
 struct AuditFinding {
-  std::string name;     // of the invariant: `captured`, `held`, `fence`, …
+  std::string name;  // the invariant: `captured`, `held`, `fence`, …
   std::string subject;  // the order, book or provider key
   std::string expected;
   std::string found;
 };
 
-// What the database says about the invariants at rest: no order under way, stock and holds add up,
-// captures at the provider = completed orders, nothing stays authorised for an order that ended
-// otherwise, our ledger = the provider's, no fence was lowered.
+// Result of the consistency audit, which `./bookstore audit`, the benchmarks and the system tests
+// run against the database. The invariants: no order is in flight (when idle), stock and holds add
+// up, the provider's captures match the completed orders, no authorisation remains for an order
+// that ended otherwise, the payment ledger matches the provider's, and no fencing token has
+// decreased.
 struct AuditReport {
-  int64_t wrong = 0;                       // all of them
-  std::vector<AuditFinding> findings;      // the first kFindingsMax of each kind of question
+  int64_t wrong = 0;  // total, including those not in `findings`
+  std::vector<AuditFinding> findings;  // at most kFindingsMax per query
   std::map<std::string, int64_t> figures;  // `orders completed`, `captures`, `copies held`, …
 
   bool ok() const { return wrong == 0; }
-  // One line each, the number first; what a failed test prints.
+  // Returns the number of violations, then one line per finding and count. Failing tests print it.
   std::string to_string() const;
   json::Object to_json() const;
 
   static constexpr int64_t kFindingsMax = 100;
 };
 
-// At rest an order that has not ended is a finding itself. Under way it is none: what must hold of
-// the others then holds as well.
+// With kIdle, an in-flight order is itself a violation. With kUnderLoad it is not, and all other
+// invariants still apply.
 enum class AuditMoment { kAtRest, kUnderWay };
 
-// Reads published views alone, all of one moment. `accepted`: ids that a client was promised (202);
-// each must be there and have ended, wait in review, or be parked.
+// Runs the audit on one snapshot of the published views. `accepted` lists order ids for which a
+// client received 202; each must exist and be final, in review or in need of attention. Returns an
+// error only if a query fails.
 absl::StatusOr<AuditReport> audit(postgres::Pool& pool, base::Deadline deadline,
                                   const std::vector<std::string>& accepted = {},
                                   AuditMoment moment = AuditMoment::kAtRest);
 
-// Waits until no order is between its outcome and its end; DEADLINE_EXCEEDED says what still is.
+// Blocks until no order is submitting, accepted or executing. At the deadline, returns
+// DEADLINE_EXCEEDED with the remaining counts.
 absl::Status wait_for_rest(postgres::Pool& pool, base::Deadline deadline);
 
 }  // namespace bookstore::cli

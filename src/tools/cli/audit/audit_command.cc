@@ -23,7 +23,7 @@ absl::StatusOr<AuditReport> look(const AuditOptions& options) {
   BOOKSTORE_ASSIGN_OR_RETURN(const std::string url, database_of(options));
   const base::SystemClock clock;
   postgres::Pool pool({.conninfo = url, .connections_max = 1}, clock);
-  // A large shop's audit may take a minute; a database that hangs must not.
+  // The audit of a large shop may take a minute, so connect first to fail fast on a hung database.
   if (options.wait_s == 0) {
     BOOKSTORE_RETURN_IF_ERROR(pool.acquire(base::Deadline::after(clock, kConnectMs)).status());
   } else {
@@ -43,12 +43,12 @@ void tell(const AuditReport& report) {
                     {finding.expected},
                     {finding.found, terminal::Colour::kRed}});
   }
-  if (!rows.empty()) console.table({"invariant", "of", "expected", "found"}, rows);
+  if (!rows.empty()) console.table({"invariant", "subject", "expected", "found"}, rows);
   std::vector<std::vector<terminal::Cell>> figures;
   for (const auto& [name, n] : report.figures) figures.push_back({{name}, {std::to_string(n)}});
-  console.table({"figure", ""}, figures);
+  console.table({"item", "count"}, figures);
   console.line(report.ok() ? "every invariant holds"
-                           : std::to_string(report.wrong) + " of them broken");
+                           : std::to_string(report.wrong) + (report.wrong == 1 ? " violation" : " violations"));
   int64_t under_way = 0;
   for (const char* state : {"orders submitting", "orders accepted", "orders executing"}) {
     const auto found = report.figures.find(state);
@@ -56,7 +56,7 @@ void tell(const AuditReport& report) {
   }
   if (under_way > 0) {
     console.line(std::to_string(under_way) + (under_way == 1 ? " order is" : " orders are") +
-                 " still under way; --wait S waits for them first");
+                 " still in flight; use --wait SECONDS to wait before auditing");
   }
 }
 

@@ -76,7 +76,7 @@ class AuditTest : public testing::Test {
     sql(kIntent, {id, "cancel", "closed"});
     return id;
   }
-  // "charged captured": the names of what is wrong, in the order of the questions.
+  // Returns the names of the violated invariants in query order, e.g. "charged captured".
   std::string wrong(const std::vector<std::string>& accepted = {}) {
     const auto report = audit(database_->pool(), database_->deadline(), accepted);
     if (!report.ok()) return report.status().ToString();
@@ -93,7 +93,7 @@ class AuditTest : public testing::Test {
   std::unique_ptr<TestDatabase> database_;
 };
 
-TEST_F(AuditTest, OrdersThatEndedAsTheyShouldLeaveNothingToSay) {
+TEST_F(AuditTest, ConsistentOrdersHaveNoViolations) {
   EXPECT_EQ(wrong(), "");
   const std::string done = completed_order();
   const std::string failed = failed_order();
@@ -107,41 +107,41 @@ TEST_F(AuditTest, OrdersThatEndedAsTheyShouldLeaveNothingToSay) {
   EXPECT_EQ(report->figures.at("copies free"), 8);
 }
 
-TEST_F(AuditTest, APromisedOrderMustBeThere) {
+TEST_F(AuditTest, DetectsLostAcceptedOrder) {
   const std::string rejected = new_order("rejected", "no_leader");
   EXPECT_EQ(wrong(), "");
   EXPECT_EQ(wrong({rejected}), "promised");
   EXPECT_EQ(wrong({"ord_00000000000000000000000000"}), "promised");
 }
 
-TEST_F(AuditTest, AnOrderUnderWayOrParkedWithoutAReasonHasNotEnded) {
+TEST_F(AuditTest, DetectsInFlightOrderAndAttentionWithoutReason) {
   new_order("executing");
   new_order("needs_attention");
   EXPECT_EQ(wrong(), "ended ended");
   const auto going_on = audit(database_->pool(), database_->deadline(), {}, AuditMoment::kUnderWay);
   ASSERT_TRUE(going_on.ok()) << going_on.status();
-  EXPECT_EQ(going_on->wrong, 1) << "the one that is parked: " << going_on->to_string();
+  EXPECT_EQ(going_on->wrong, 1) << "only the order that needs attention: " << going_on->to_string();
   const auto soon = base::Deadline::after(database_->clock(), 100);
   const auto waited = wait_for_rest(database_->pool(), soon);
   EXPECT_EQ(waited.code(), absl::StatusCode::kDeadlineExceeded);
-  EXPECT_EQ(waited.message(), "orders are still under way: 1 executing");
+  EXPECT_EQ(waited.message(), "orders are still in flight: 1 executing");
 }
 
-TEST_F(AuditTest, MoneyTakenForNothingIsFound) {
+TEST_F(AuditTest, DetectsCaptureForFailedOrder) {
   const std::string id = new_order("failed", "out_of_stock");
   at_provider(id, "authorise", "approved");
   at_provider(id, "capture", "approved");
   EXPECT_EQ(wrong(), "authorised captured charged");
 }
 
-TEST_F(AuditTest, AnAuthorisationThatNobodyVoidedIsFound) {
+TEST_F(AuditTest, DetectsAuthorisationThatWasNotVoided) {
   const std::string id = failed_order();
   EXPECT_EQ(wrong(), "authorised");
   at_provider(id, "void", "approved");
   EXPECT_EQ(wrong(), "");
 }
 
-TEST_F(AuditTest, ACompletedOrderWithoutItsCaptureOrWithAnotherAmountIsFound) {
+TEST_F(AuditTest, DetectsMissingOrWrongCapture) {
   const std::string id = completed_order();
   sql({"DELETE FROM sandbox.operation WHERE kind = 'capture'"});
   EXPECT_EQ(wrong(), "captured ledger charged");
@@ -149,7 +149,7 @@ TEST_F(AuditTest, ACompletedOrderWithoutItsCaptureOrWithAnotherAmountIsFound) {
   EXPECT_EQ(wrong(), "captured charged");
 }
 
-TEST_F(AuditTest, StockThatTheOrdersDoNotExplainIsFound) {
+TEST_F(AuditTest, DetectsStockThatDoesNotMatchOrders) {
   completed_order();
   sql({"UPDATE inventory.stock SET held = 2"});
   EXPECT_EQ(wrong(), "held");
@@ -159,7 +159,7 @@ TEST_F(AuditTest, StockThatTheOrdersDoNotExplainIsFound) {
   EXPECT_EQ(wrong(), "held sold stock");
 }
 
-TEST_F(AuditTest, CopiesThatNobodyCountedInAndCopiesSoldWithoutBeingThereAreFound) {
+TEST_F(AuditTest, DetectsUnrecordedStockAndOverselling) {
   sql({"UPDATE inventory.stock SET initial = 10"});
   EXPECT_EQ(wrong(), "stock");
   sql({"UPDATE inventory.stock SET initial = 9"});
@@ -173,14 +173,14 @@ TEST_F(AuditTest, CopiesThatNobodyCountedInAndCopiesSoldWithoutBeingThereAreFoun
   EXPECT_EQ(wrong(), "held oversold");
 }
 
-TEST_F(AuditTest, AHoldOfAnOrderThatEndedIsFound) {
+TEST_F(AuditTest, DetectsHoldOfFinishedOrder) {
   const std::string id = new_order("failed", "card_declined");
   sql(kHold, {id, "prepared"});
   sql({"UPDATE inventory.stock SET held = 1"});
   EXPECT_EQ(wrong(), "executed");
 }
 
-TEST_F(AuditTest, AProviderCallWithoutAnIntentAndAnIntentWithoutAnOutcomeAreFound) {
+TEST_F(AuditTest, DetectsProviderCallWithoutIntentAndIntentWithoutOutcome) {
   const std::string id = failed_order();
   sql(kOperation, {id, "void", "approved", 0});
   EXPECT_EQ(wrong(), "ledger");
@@ -190,17 +190,17 @@ TEST_F(AuditTest, AProviderCallWithoutAnIntentAndAnIntentWithoutAnOutcomeAreFoun
   EXPECT_EQ(wrong(), "");
 }
 
-TEST_F(AuditTest, ACardThatOutlivesItsOrderIsFound) {
+TEST_F(AuditTest, DetectsCardRetainedAfterOrderEnded) {
   const std::string id = completed_order();
   sql({"INSERT INTO payment.vault (token, order_id, attempt, restart, refusal, brand, last4, clock,"
        " created_at) VALUES ('t', $1, 1, 0, 'x', '', '', '', now() - interval '1 hour')"},
       {id});
-  EXPECT_EQ(wrong(), "");  // the sweeper has a minute
+  EXPECT_EQ(wrong(), "");  // within the sweeper's one-minute grace period
   sql({"UPDATE orders.orders SET updated_at = now() - interval '2 minutes'"});
   EXPECT_EQ(wrong(), "vault");
 }
 
-TEST_F(AuditTest, AFenceBeyondTheHighestSeenAndAMissingGuardAreFound) {
+TEST_F(AuditTest, DetectsFenceAboveHighestAndDisabledGuard) {
   completed_order();
   sql({"UPDATE payment.fence SET highest = 0"});
   EXPECT_EQ(wrong(), "fence");

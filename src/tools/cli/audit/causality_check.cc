@@ -17,15 +17,15 @@ namespace bookstore::cli {
 namespace {
 
 constexpr base::DurationMs kTimelineRequestMs = 5'000;
-constexpr base::DurationMs kAgainMs = 200;  // between looks at those that are not complete
-// After an order's clean-up, until every process has stored what it had left to tell.
+constexpr base::DurationMs kAgainMs = 200;  // between polls of incomplete timelines
+// Time after an order's clean-up by which every process has stored its remaining events.
 constexpr base::DurationMs kStoredMs = 2'000;
 constexpr size_t kProblemsMax = 50;
 
 // An order whose timeline is not complete.
 struct Waiting {
   std::string order_id;
-  base::SteadyMs cleaned_up_ms = 0;  // when it was first seen to be; 0: not yet
+  base::SteadyMs cleaned_up_ms = 0;  // when the clean-up was first observed; 0 if not yet
 };
 
 absl::StatusOr<std::string> read_timeline(http::Client& client, const std::string& order_id,
@@ -35,11 +35,11 @@ absl::StatusOr<std::string> read_timeline(http::Client& client, const std::strin
       client.request("GET", "/v1/orders/" + order_id + "/timeline" + query, {}, "",
                      base::Deadline::after(clock, kTimelineRequestMs)));
   if (response.status == 200) return response.body;
-  return absl::UnavailableError("the timeline of " + order_id + " is answered with " +
+  return absl::UnavailableError("timeline request for " + order_id + " returned HTTP " +
                                 std::to_string(response.status));
 }
 
-// Nobody has anything to add: what is missing now was lost with a process.
+// Returns true once the timeline can no longer grow. Events still missing were lost in a crash.
 bool is_final(http::Client& client, Waiting& order, const base::Clock& clock) {
   const base::SteadyMs now_ms = clock.steady_ms();
   if (order.cleaned_up_ms != 0) return now_ms - order.cleaned_up_ms >= kStoredMs;
@@ -50,12 +50,11 @@ bool is_final(http::Client& client, Waiting& order, const base::Clock& clock) {
   return false;
 }
 
-// What one log says; empty text: nothing is wrong.
+// Returns the first problem in `log`, or "". Sets `complete` if no event is missing.
 std::string judge(const causality::ShivizLog& log, bool& complete) {
   complete = false;
   if (!log.problems.empty()) return log.problems.front();
-  // No event at all: none is stored yet. Nothing would be wrong with such a timeline, and nothing
-  // shown.
+  // An empty timeline is incomplete: its events are not stored yet, and it would pass vacuously.
   complete = log.executions.at(0).comments.empty() && !log.executions[0].events.empty();
   if (!complete) return "";
   const auto broken = causality::broken_order(log.executions[0].events);
@@ -80,7 +79,7 @@ absl::StatusOr<CausalityReport> check_causality(const platform::Address& orchest
   std::string exported = causality::shiviz_header();
   std::deque<Waiting> waiting;
   for (const std::string& order_id : order_ids) waiting.push_back({order_id});
-  size_t in_a_row = 0;  // that were not complete
+  size_t in_a_row = 0;  // consecutive incomplete timelines
   while (!waiting.empty()) {
     Waiting order = std::move(waiting.front());
     waiting.pop_front();
@@ -136,7 +135,7 @@ int check_shiviz_file(const std::filesystem::path& file) {
     std::fprintf(stderr, "%s: %s\n", file.c_str(), problem.c_str());
   }
   std::printf("%zu executions, %zu events, %zu with a comment: %s\n", log.executions.size(), events,
-              commented, log.problems.empty() ? "sound" : "NOT SOUND");
+              commented, log.problems.empty() ? "valid" : "INVALID");
   return log.problems.empty() ? 0 : 2;
 }
 

@@ -25,7 +25,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// What takes less needs no progress line.
+// Shorter runs show no progress bar.
 constexpr base::DurationMs kQuietMs = 1'000;
 
 size_t thread_count(const EmbedOptions& options) {
@@ -33,7 +33,7 @@ size_t thread_count(const EmbedOptions& options) {
   return std::max(1u, std::thread::hardware_concurrency());
 }
 
-// Texts of about one length go through the network together, on all threads.
+// Embeds the texts on all threads, in batches of similar length.
 std::vector<EmbeddedText> embed_texts(const embedding::Model& model, const EmbedOptions& options,
                                       std::span<const std::string> texts) {
   const auto specials =
@@ -86,12 +86,12 @@ int embed_arguments(const embedding::Model& model, const EmbedOptions& options) 
            {options.texts[b]}});
     }
   }
-  // On stderr: stdout is for the program that reads the vectors.
-  if (!rows.empty()) terminal::Console(stderr).table({"cosine", "of", "and"}, rows);
+  // Uses stderr, so that stdout contains only the vectors.
+  if (!rows.empty()) terminal::Console(stderr).table({"cosine", "text 1", "text 2"}, rows);
   return 0;
 }
 
-// Lines of a file that can be read twice; 0 for a pipe.
+// Returns the number of lines in a regular file, or 0 for a pipe, which cannot be read twice.
 uint64_t count_lines(const fs::path& path) {
   std::error_code ignored;
   if (path.empty() || !fs::is_regular_file(path, ignored)) return 0;
@@ -99,7 +99,7 @@ uint64_t count_lines(const fs::path& path) {
   return static_cast<uint64_t>(std::count(std::istreambuf_iterator<char>(file), {}, '\n'));
 }
 
-// A line on stderr while it lasts, for a file whose length is known.
+// Shows a progress bar on stderr if the number of input lines is known.
 class EmbedProgress {
  public:
   explicit EmbedProgress(uint64_t total)
@@ -131,7 +131,7 @@ int embed_input(const embedding::Model& model, const EmbedOptions& options) {
   }
   if (!file.open() && ::isatty(STDIN_FILENO) == 1) {
     terminal::Console(stderr).line(
-        "reading lines like {\"text\":\"…\"} from the terminal; Ctrl-D ends it");
+        "reading lines like {\"text\":\"…\"} from the terminal; press Ctrl-D to finish");
   }
   EmbedProgress progress(count_lines(options.input));
   const absl::Status status = embed_lines(
@@ -146,7 +146,7 @@ int embed_input(const embedding::Model& model, const EmbedOptions& options) {
 
 int embed(const EmbedOptions& options) {
   const auto precision = embedding::parse_precision(options.precision);
-  if (!precision) return terminal::fail("--precision is fp32 or int8");
+  if (!precision) return terminal::fail("--precision must be fp32 or int8");
   const auto model =
       options.own_model
           ? embedding::Model::load_unpinned(options.model, embedding::VectorLength::kAsTrained,

@@ -14,7 +14,7 @@ namespace bookstore::cli {
 namespace {
 
 constexpr size_t kReadBytes = 1 << 18;
-// Texts that are embedded together: a few seconds of work on one core at most.
+// Maximum batch size: at most a few seconds of work on one core.
 constexpr size_t kBatchTexts = 256;
 
 template <class Number>
@@ -36,7 +36,7 @@ absl::Status write_all(int out, std::string_view text) {
   return absl::OkStatus();
 }
 
-// Lines of what has been read, embedded batch by batch.
+// Splits the input into lines and embeds them in batches.
 class LineEmbedder {
  public:
   LineEmbedder(int out, const EmbedTexts& embed, const std::function<void(uint64_t)>& done)
@@ -96,9 +96,9 @@ class LineEmbedder {
   const int out_;
   const EmbedTexts& embed_;
   const std::function<void(uint64_t)>& done_;
-  std::string rest_;  // of a line whose end has not been read
+  std::string rest_;  // the incomplete last line
   std::vector<std::string> texts_;
-  uint64_t lines_ = 0;  // taken, good ones
+  uint64_t lines_ = 0;  // valid lines consumed
 };
 
 }  // namespace
@@ -106,7 +106,7 @@ class LineEmbedder {
 absl::StatusOr<std::string> format_embedded(const EmbeddedText& text) {
   for (const float number : text.embedding) {
     if (!std::isfinite(number)) {
-      return absl::InternalError("the model gives numbers that are not finite");
+      return absl::InternalError("the model produced a non-finite number");
     }
   }
   std::string line = "{\"ids\":[";

@@ -13,29 +13,32 @@
 
 namespace bookstore::cli {
 
+// The token ids and embedding of one text. This file implements the JSON Lines input and output of
+// `./bookstore embed`.
 struct EmbeddedText {
   std::vector<int32_t> ids;
   std::vector<float> embedding;
 };
 
-// {"ids":[…],"embedding":[…]} and a newline; each number as short as reads back the same.
-// Internal when a number is not finite.
+// Returns {"ids":[…],"embedding":[…]} and a newline, with each number in its shortest round-trip
+// form. Returns Internal if a number is not finite.
 absl::StatusOr<std::string> format_embedded(const EmbeddedText& text);
 
-// The member "text" of a line of JSON; other members are read and left. InvalidArgument says what
-// is wrong, never the text.
+// Returns the "text" member of a JSON line and ignores other members. Returns InvalidArgument for
+// an invalid line; the message never includes the text.
 absl::StatusOr<std::string> parse_embed_line(std::string_view line);
 
-// A line of more bytes is an error.
+// Maximum length of an input line.
 inline constexpr size_t kEmbedLineBytesMax = 1 << 20;
 
-// Reads lines from `in` to its end, which may be a person's terminal or a large file, and writes a
-// line for each to `out`. What is there is embedded together and its lines written at once, so that
-// whoever waits for an answer before the next line gets it; at most some hundred lines are held.
-// Stops at the first bad line, after the lines before it are written: the error has its number.
-// `done` is called with the lines written so far. An error of `embed` or of writing ends it, too.
+// Embeds a batch of texts and returns one result per text.
 using EmbedTexts =
     std::function<absl::StatusOr<std::vector<EmbeddedText>>(std::span<const std::string>)>;
+// Reads JSON lines from the descriptor `in` until EOF and writes one line for each to `out`.
+// Available lines are embedded together and written immediately, so an interactive caller receives
+// each result before it sends the next line. Buffers at most 256 lines. Calls `done` with the
+// number of lines written so far. Stops at the first invalid line, after writing the earlier ones,
+// and returns an error with its line number. Also stops if `embed` or I/O fails.
 absl::Status embed_lines(int in, int out, const EmbedTexts& embed,
                          const std::function<void(uint64_t lines)>& done);
 

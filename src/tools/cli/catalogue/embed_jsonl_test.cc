@@ -25,7 +25,7 @@ struct Pipe {
   }
 };
 
-// A text's "vector" is its length.
+// Fake embedding whose only component is the length of the text.
 std::vector<EmbeddedText> embed_length(std::span<const std::string> texts) {
   std::vector<EmbeddedText> result;
   for (const std::string& text : texts) {
@@ -67,13 +67,13 @@ Outcome run(const std::string& input) {
                               [&](uint64_t lines) { result.done = lines; });
   out.write_end.close();
   char rest[4096];
-  while (::read(in.read_end.get(), rest, sizeof rest) > 0) continue;  // lets the writer end
+  while (::read(in.read_end.get(), rest, sizeof rest) > 0) continue;  // unblocks the writer
   writer.join();
   reader.join();
   return result;
 }
 
-TEST(EmbedLines, ALineForALine) {
+TEST(EmbedLines, WritesOneLinePerInputLine) {
   const Outcome whole = run("{\"text\":\"\"}\n{\"text\":\"abc\"}\n{ \"text\" : \"\\u00e9\" }");
   EXPECT_TRUE(whole.status.ok()) << whole.status;
   EXPECT_EQ(whole.output, line_of(0) + line_of(3) + line_of(2));
@@ -81,7 +81,7 @@ TEST(EmbedLines, ALineForALine) {
   EXPECT_EQ(run("").output, "");
 }
 
-TEST(EmbedLines, ManyLinesKeepTheirOrder) {
+TEST(EmbedLines, PreservesOrderAcrossBatches) {
   std::string input, wanted;
   for (size_t i = 0; i < 3000; ++i) {
     input += "{\"text\":\"" + std::string(i % 700, 'x') + "\"}\n";
@@ -92,7 +92,7 @@ TEST(EmbedLines, ManyLinesKeepTheirOrder) {
   EXPECT_EQ(all.output, wanted);
 }
 
-TEST(EmbedLines, ABadLineIsNamedByItsNumberAndThoseBeforeItAreAnswered) {
+TEST(EmbedLines, InvalidLineReportsNumberAfterWritingEarlierLines) {
   for (const char* bad :
        {"", "{", "7", "{\"text\":7}", "{\"Text\":\"a\"}", "{\"text\":\"a\"} x",
         "{\"text\":\"a\",\"text\":\"b\"}", "{\"text\":\"\xff\"}", "{\"text\":\"a\tb\"}"}) {
@@ -103,18 +103,18 @@ TEST(EmbedLines, ABadLineIsNamedByItsNumberAndThoseBeforeItAreAnswered) {
   }
 }
 
-TEST(EmbedLines, ALineIsOfBoundedLength) {
+TEST(EmbedLines, RejectsOverlongLine) {
   const std::string longest(kEmbedLineBytesMax - 11, 'x');
   EXPECT_EQ(run("{\"text\":\"" + longest + "\"}\n").output, line_of(longest.size()));
   const Outcome stopped = run("{\"text\":\"" + longest + "x\"}\n");
   EXPECT_THAT(std::string(stopped.status.message()),
               HasSubstr("line 1: longer than 1048576 bytes"));
-  // A line that never ends is not waited for.
+  // An unterminated line is rejected as soon as it exceeds the limit.
   EXPECT_THAT(std::string(run(std::string(3 * kEmbedLineBytesMax, 'x')).status.message()),
               HasSubstr("line 1: longer"));
 }
 
-TEST(EmbedLines, WhoWaitsForAnAnswerGetsItBeforeTheNextLine) {
+TEST(EmbedLines, WritesResultBeforeNextLineArrives) {
   Pipe in, out;
   std::jthread embedder([&] {
     EXPECT_TRUE(
@@ -126,14 +126,14 @@ TEST(EmbedLines, WhoWaitsForAnAnswerGetsItBeforeTheNextLine) {
     ASSERT_EQ(::write(in.write_end.get(), line.data(), line.size()),
               static_cast<ssize_t>(line.size()));
     char answer[256];
-    const ssize_t got = ::read(out.read_end.get(), answer, sizeof answer);  // waits for it
+    const ssize_t got = ::read(out.read_end.get(), answer, sizeof answer);  // blocks
     ASSERT_GT(got, 0);
     EXPECT_EQ(std::string(answer, static_cast<size_t>(got)), line_of(length));
   }
   in.write_end.close();
 }
 
-TEST(EmbedLines, NumbersAreShortAndReadBackTheSame) {
+TEST(EmbedLines, NumbersUseShortestRoundTripForm) {
   const EmbeddedText text = {{101, 102}, {0.1f, -1.5e-9f, 1.0f / 3}};
   const auto line = format_embedded(text);
   ASSERT_TRUE(line.ok());

@@ -16,7 +16,8 @@
 namespace bookstore::cli {
 namespace {
 
-// "100000 vectors computed in 9 min 10 s (182/s), 340 were there; their index in 40 s"
+// Formats e.g. "100000 vectors computed in 9 min 10 s (182/s), 340 up to date; index built in 40
+// s".
 std::string to_sentence(const suggestions::LoadedVectors& loaded) {
   std::string text = std::to_string(loaded.computed) + " vectors computed";
   if (loaded.computed > 0) {
@@ -25,28 +26,29 @@ std::string to_sentence(const suggestions::LoadedVectors& loaded) {
     text += " in " + terminal::format_duration(loaded.computed_ms) + " (" + std::to_string(per_s) +
             "/s)";
   }
-  text += ", " + std::to_string(loaded.kept) + " were there";
-  if (loaded.indexed) text += "; index in " + terminal::format_duration(loaded.index_ms);
+  text += ", " + std::to_string(loaded.kept) + " up to date";
+  if (loaded.indexed) text += "; index built in " + terminal::format_duration(loaded.index_ms);
   return text;
 }
 
-// More are counted, not listed.
+// Maximum lines printed per list; the rest are only counted.
 constexpr size_t kShownMax = 50;
-// A file's time is that of the kernel's last tick: a sale just before it was written is no later.
+// File times are rounded down to the last kernel tick. Adding one tick keeps a sale made just
+// before the file was written from appearing to be later.
 constexpr base::DurationMs kTickMs = 10;
 
-// What its owner should know, and what is no part of the report.
+// Prints a warning to stderr, separate from the report.
 void note(const std::string& sentence) {
   std::fprintf(stderr, "%s\n", sentence.c_str());
 }
 
-// The first lines of a list, and how many more there are.
+// Prints the first kShownMax items and the number of remaining ones.
 template <class Item, class ToLine>
 void list(const std::vector<Item>& items, terminal::Console& console, ToLine to_line) {
   const size_t shown = std::min(items.size(), kShownMax);
   for (size_t i = 0; i < shown; ++i) console.line(to_line(items[i]));
   if (items.size() > shown)
-    console.line("and " + std::to_string(items.size() - shown) + " more like these");
+    console.line("and " + std::to_string(items.size() - shown) + " more");
 }
 
 void tell(const catalogue::ImportReport& report, const ImportOptions& options,
@@ -65,37 +67,37 @@ void tell(const catalogue::ImportReport& report, const ImportOptions& options,
   if (!report.recounts.empty()) {
     const size_t books = report.recounts.size();
     console.line(std::to_string(books) + (books == 1 ? " book" : " books") +
-                 " recounted, less what was sold since " +
+                 " recounted, minus sales since " +
                  terminal::format_local_time(counted_at_ms) +
                  (options.counted_at.empty() ? ", when the file was written (--counted-at)" : ""));
   }
   if (report.counted_since > 0) {
     console.line(std::to_string(report.counted_since) +
                  (report.counted_since == 1 ? " book keeps its" : " books keep their") +
-                 " newer count of the shelf (--recount takes this one all the same)");
+                 " newer stock count (use --recount to override)");
   }
   if (report.as_before > 0) {
     console.line(
         std::to_string(report.as_before) + (report.as_before == 1 ? " book has" : " books have") +
-        " the number of the last table, so what was sold since stays sold (--recount takes it "
-        "as a new count)");
+        " the same quantity as in the last import; stock left unchanged (use --recount to apply "
+        "it as a new count)");
   }
   if (report.removed > 0) {
     console.line(
         std::to_string(report.removed) + (report.removed == 1 ? " book" : " books") +
-        " that the table lacks: " + (options.check ? "no longer sold then" : "no longer sold"));
+        " not in the file: " + (options.check ? "would be removed" : "removed from sale"));
   } else if (options.only && !report.bad.empty()) {
-    console.line("--only removed nothing, because lines were refused that may be books to keep");
+    console.line("--only removed nothing, because rejected lines may contain books to keep");
   }
   if (report.covers > 0 && !options.check) {
     console.line(std::to_string(report.covers) + (report.covers == 1 ? " cover" : " covers") +
-                 " to fetch: the running shop does it in the background; './bookstore logs' has a "
-                 "line cover_refused for each that it cannot use");
+                 " to fetch: the platform downloads covers in the background; './bookstore logs' shows "
+                 "cover_download_failed for each unusable one");
   }
   console.line(std::to_string(report.inserted) + " new, " + std::to_string(report.changed) +
-               " changed, " + std::to_string(report.unchanged) + " described as before, " +
-               std::to_string(report.bad.size()) + " refused" +
-               (options.check ? "; only a check: nothing was changed" : ""));
+               " changed, " + std::to_string(report.unchanged) + " unchanged, " +
+               std::to_string(report.bad.size()) + " rejected" +
+               (options.check ? "; dry run: nothing was changed" : ""));
 }
 
 absl::StatusOr<base::WallMs> time_of_count(const ImportOptions& options, const base::Clock& clock) {
@@ -106,14 +108,14 @@ absl::StatusOr<base::WallMs> time_of_count(const ImportOptions& options, const b
   }
   const auto time_ms = terminal::read_local_time(options.counted_at);
   if (!time_ms)
-    return absl::InvalidArgumentError("--counted-at is a time such as '2026-03-14 18:00'");
+    return absl::InvalidArgumentError("--counted-at must be a time such as '2026-03-14 18:00'");
   if (*time_ms > clock.wall_ms())
-    return absl::InvalidArgumentError("--counted-at " + options.counted_at + " has not come yet");
+    return absl::InvalidArgumentError("--counted-at " + options.counted_at + " is in the future");
   return *time_ms;
 }
 
-// Where the books go, and how the vectors are computed there. Of a database that was named only the
-// caller knows the latter.
+// Returns the target database and embedding precision. With --database, the precision can come only
+// from --precision, because there is no state folder to read it from.
 absl::StatusOr<platform::Endpoints> target(const ImportOptions& options) {
   platform::Endpoints target;
   target.database = options.database;
@@ -139,7 +141,7 @@ int import_file(const ImportOptions& options) {
   if (!counted_at_ms.ok()) return terminal::fail(counted_at_ms.status());
   const auto currency = catalogue::read_currency(options.currency);
   if (!options.currency.empty() && !currency)
-    return terminal::fail("--currency is a code of ISO 4217 such as EUR");
+    return terminal::fail("--currency must be an ISO 4217 code such as EUR");
   const auto platform = target(options);
   if (!platform.ok()) return terminal::fail(platform.status());
   postgres::Pool pool({.conninfo = platform->database, .connections_max = 2}, clock);
@@ -161,7 +163,7 @@ int import_file(const ImportOptions& options) {
                                              .currency = currency.value_or("")});
   if (!report.ok()) return terminal::fail(file + ": " + base::str(report.status().message()));
   if (!report->ignored.empty())
-    note(file + ": columns not read: " + absl::StrJoin(report->ignored, ", "));
+    note(file + ": ignored columns: " + absl::StrJoin(report->ignored, ", "));
   absl::Status computed;
   if (vectors != nullptr) {
     const auto loaded = vectors->run(show);

@@ -12,36 +12,27 @@ namespace bookstore::cli {
 namespace {
 
 std::string import_help() {
-  return "A table that works:\n\n"
+  return "Example file:\n\n"
          "  id;isbn;title;author;price;currency;qty\n"
          "  b-17;0-306-40615-2;The Pocket Atlas;;12,50;EUR;7\n"
          "  b-18;;Two Rivers;Mara Lind;9,90;EUR;\n\n"
-         "Columns are found by name, in any order and case; others are named and not read. "
-         "Needed:\n"
-         "id (or isbn), and for new books title, price (or price_minor: 1250 for 12.50) and "
-         "currency\n"
-         "(or a price that names it, or --currency EUR for all). What a table has no column for, "
-         "or leaves empty, stays as it "
-         "is;\n"
-         "a count of the shelf is two columns: isbn;qty. Each column and its other names:\n" +
+         "Columns are matched by name, in any order and case. Unknown columns are reported and\n"
+         "ignored. Every row needs id (or isbn). New books also need title, price (or price_minor:\n"
+         "1250 for 12.50) and currency (as a column, in the price, or from --currency). Missing\n"
+         "columns and empty cells keep their current values, so a stock count needs only isbn;qty.\n"
+         "Columns and their aliases:\n" +
          catalogue::BookTable::describe_names() +
-         "\nCommas, semicolons or tabs; UTF-8, UTF-16 or Windows-1252. Several authors or "
-         "subjects\n"
-         "are separated by ';' (in quotes where that separates columns). Languages: en, eng, "
-         "English.\n\n"
-         "Stock is what stands on the shelf, held copies included, copies of completed orders not. "
-         "A\n"
-         "number that the book's last import already had changes nothing, so a file can be "
-         "imported\n"
-         "twice; another one is a new count, less what was sold since the file was written. If "
-         "the\n"
-         "shelf was counted earlier, say so:\n\n"
+         "\nSeparators: comma, semicolon or tab. Encodings: UTF-8, UTF-16 or Windows-1252.\n"
+         "Separate multiple authors or subjects with ';' (quote the cell if ';' also separates\n"
+         "columns). Languages can be written as en, eng or English.\n\n"
+         "Stock is the number of copies on the shelf, including held copies and excluding those of\n"
+         "completed orders. A quantity equal to that of the last import changes nothing, so a file\n"
+         "can safely be imported twice. Any other quantity is a new count; sales since the file was\n"
+         "written are subtracted. If the stock was counted earlier, specify the time:\n\n"
          "  ./bookstore import shelf.csv --check --counted-at '2026-03-14 18:00'\n\n"
-         "A line that is no book is refused with its number and the reason, and the rest goes in; "
-         "the\n"
-         "exit code is then 1. The vectors that searches and suggestions need are computed in "
-         "steps\n"
-         "that are kept: an import that was stopped goes on when it is started again.";
+         "Invalid lines are rejected with their line number and the reason. The other lines are\n"
+         "imported, and the exit code is 1. Vectors for search and suggestions are saved as they\n"
+         "are computed, so running an interrupted import again resumes it.";
 }
 
 }  // namespace
@@ -50,30 +41,29 @@ void add_import(CLI::App& app, const std::shared_ptr<int>& exit_code) {
   auto options = std::make_shared<ImportOptions>();
   options->state = platform::default_state_folder();
   CLI::App* const command = app.add_subcommand("import", command_summary("import"));
-  command->add_option("file", options->file, "the table, saved as CSV")
+  command->add_option("file", options->file, "CSV file to import")
       ->required()
       ->type_name("FILE.csv");
-  command->add_flag("--check", options->check, "tell what would change, and change nothing");
-  command->add_option("--counted-at", options->counted_at, "when the shelf was counted")
+  command->add_flag("--check", options->check, "dry run: show the changes without applying them");
+  command->add_option("--counted-at", options->counted_at, "time of the stock count")
       ->type_name("TIME");
-  command->add_option("--currency", options->currency, "of prices that name none: EUR")
+  command->add_option("--currency", options->currency, "currency of prices without one, e.g. EUR")
       ->type_name("CODE");
   command->add_flag("--recount", options->recount,
-                    "every number is a new count, also those of the last import");
+                    "apply every quantity as a new count, even if unchanged since the last import");
   command->add_flag("--only", options->only,
-                    "sell the books of this table and no others: a first import takes the sample "
-                    "books away by it");
-  command->add_option("--state", options->state, "where the platform keeps its data")
+                    "remove books that are not in the file from sale, e.g. the sample books");
+  command->add_option("--state", options->state, "state folder of the platform")
       ->capture_default_str()
       ->type_name("DIR");
-  command->add_option("--database", options->database, "load into this PostgreSQL (libpq URL)")
+  command->add_option("--database", options->database, "import into this PostgreSQL database (libpq URL)")
       ->type_name("URL");
   command
       ->add_option("--model", options->model,
-                   "compute the vectors here, on every core (a sentence-transformers folder)")
+                   "compute the vectors locally, on all cores, with this sentence-transformers model")
       ->check(CLI::ExistingDirectory)
       ->type_name("DIR");
-  command->add_flag("--own-model", options->own_model, "the model is not the pinned one");
+  command->add_flag("--own-model", options->own_model, "allow a model other than the pinned one");
   command->add_option("--precision", options->precision, "fp32 or int8 (default: the platform's)");
   command->callback([=] { *exit_code = import_file(*options); });
   command->footer(import_help());

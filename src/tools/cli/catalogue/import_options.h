@@ -8,7 +8,7 @@ class App;
 
 namespace bookstore::cli {
 
-// `./bookstore import`: its options and its help. Sets the exit code when it has run.
+// Adds the `import` command and its help to `app`. Running the command sets `*exit_code`.
 void add_import(CLI::App& app, const std::shared_ptr<int>& exit_code);
 
 }  // namespace bookstore::cli

@@ -8,14 +8,15 @@
 
 namespace bookstore::cli {
 
-// What GET /admin/v1/breakers says, for people. Each takes one member of "items". Pure.
+// Pure functions that format GET /admin/v1/breakers for `bookstorectl breakers`. `breaker` is one
+// element of "items".
 
-// "fraud/checkout", as operators name it.
+// Returns the name used on the command line, e.g. "fraud/checkout".
 std::string breaker_name(const json::Value& breaker);
 
 std::vector<std::string> breaker_header();
 std::vector<terminal::Cell> breaker_row(const json::Value& breaker);
-// What is not as usual, and how that ends. Empty: nothing.
+// Explains an abnormal state and how it will end. Returns "" for a healthy breaker.
 std::string breaker_remark(const json::Value& breaker);
 
 }  // namespace bookstore::cli

@@ -17,7 +17,7 @@
 namespace bookstore::cli {
 namespace {
 
-constexpr base::DurationMs kFollowMs = 2'000;  // each reads the operators' words twice a second
+constexpr base::DurationMs kFollowMs = 2'000;  // orchestrators poll the overrides twice a second
 constexpr std::chrono::milliseconds kAskAgain{50};
 
 struct Orchestrators {
@@ -25,7 +25,7 @@ struct Orchestrators {
   bool all = true;
 };
 
-// Complains of each that does not answer.
+// Opens a client for each orchestrator and prints an error for each that does not respond.
 absl::StatusOr<Orchestrators> open_orchestrators(const CtlOptions& options,
                                                  const base::Clock& clock) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto targets, find_admins(options.admin));
@@ -36,13 +36,13 @@ absl::StatusOr<Orchestrators> open_orchestrators(const CtlOptions& options,
       found.answering.push_back(std::move(client));
     } else {
       found.all = false;
-      complain("orchestrator " + client.where() + " does not answer", kCtlUnreachable);
+      complain("orchestrator " + client.where() + " is not responding", kCtlUnreachable);
     }
   }
   return found;
 }
 
-// `policy` is an answer of /admin/v1/policy.
+// Returns the override mode of `breaker`, or "automatic". `policy` is the body of /admin/v1/policy.
 std::string word_about(const std::string& breaker, const json::Value& policy) {
   for (const json::Value& forced : policy.at("forced").as_array()) {
     if (breaker_name(forced) == breaker) return text_at(forced, "/mode");
@@ -60,22 +60,21 @@ bool comes_to_follow(AdminClient& client, const std::string& breaker, const std:
   return false;
 }
 
-// A script goes on when it hears 0, so that is said only when things are as they were asked for.
+// Returns kCtlDone only if the requested mode is active, because scripts rely on exit code 0.
 int judge_word(const std::string& breaker, const std::string& mode, const AdminReply& reply) {
   if (reply.status == 202) {
     return complain(breaker +
-                        ": stored, and not yet in force: the leading executor has not confirmed "
-                        "it, or calls from before may still be carried out. "
-                        "Say it again to wait once more; './bookstore cluster why' says who is "
-                        "missing or hangs",
+                        ": override stored but not yet active: the executor leader has not "
+                        "confirmed it, or earlier calls may still be in flight. Repeat the command "
+                        "to keep waiting; './bookstore cluster why' shows unresponsive services",
                     kCtlUnreachable);
   }
   const std::string by_file =
       text_at(reply.body, ("/policy/calls/" + breaker + "/breaker/mode").c_str());
   if (mode != "automatic" || by_file.empty() || by_file == mode) return kCtlDone;
   return complain(breaker + " is still " + by_file +
-                      ", by its `mode` in the failure policy's file; "
-                      "'./bookstore status' names the file",
+                      ", as set by `mode` in the failure policy file; "
+                      "'./bookstore status' shows its path",
                   kCtlRefused);
 }
 
@@ -92,7 +91,7 @@ void print_breakers(const json::Array& breakers) {
   for (const std::string& remark : remarks) console.line(remark);
 }
 
-// `only`: the breaker of that name; empty: all.
+// Prints the breaker named `only`, or all breakers if it is empty.
 int show_breakers(const CtlOptions& options, AdminClient& client, const std::string& only) {
   const auto reply = client.get("/breakers");
   if (!reply.ok()) return complain(reply.status());
@@ -105,7 +104,7 @@ int show_breakers(const CtlOptions& options, AdminClient& client, const std::str
     std::puts(
         json::write(json::Object{{"orchestrator", client.where()}, {"items", breakers}}).c_str());
   } else if (breakers.empty()) {
-    std::printf("%s has had no call yet, and judges by itself\n", only.c_str());
+    std::printf("%s is in automatic mode and has had no calls yet\n", only.c_str());
   } else {
     print_breakers(breakers);
   }
@@ -132,8 +131,7 @@ int breakers_set(const CtlOptions& options, const std::string& breaker, const st
   const size_t slash = breaker.find('/');
   if (slash == std::string::npos || slash == 0 || slash + 1 == breaker.size())
     return complain(
-        "a breaker is named SERVICE/WORK, such as fraud/checkout; 'bookstorectl breakers' lists "
-        "them",
+        "breaker name must be SERVICE/CLASS, e.g. fraud/checkout; see 'bookstorectl breakers'",
         kCtlUsage);
   const std::string path = "/breakers/" + http::percent_encode(breaker.substr(0, slash)) + "/" +
                            http::percent_encode(breaker.substr(slash + 1)) + "/" + mode;
@@ -143,14 +141,14 @@ int breakers_set(const CtlOptions& options, const std::string& breaker, const st
   auto found = open_orchestrators(options, clock);
   if (!found.ok()) return complain(found.status());
   if (found->answering.empty()) return kCtlUnreachable;
-  AdminClient& first = found->answering.front();  // any one tells all
+  AdminClient& first = found->answering.front();  // any orchestrator stores the override for all
   const auto reply = first.post(path, said, "");
   if (!reply.ok()) return complain(reply.status());
   if (!reply->ok()) return complain_about(reply->body, reply->status);
   for (AdminClient& other : std::span(found->answering).subspan(1)) {
     if (!comes_to_follow(other, breaker, mode, clock))
       return complain(
-          breaker + ": stored, and orchestrator " + other.where() + " does not follow yet",
+          breaker + ": override stored, but not yet active on orchestrator " + other.where(),
           kCtlUnreachable);
   }
   const int shown = show_breakers(options, first, breaker);

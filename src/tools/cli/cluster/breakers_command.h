@@ -6,12 +6,13 @@
 
 namespace bookstore::cli {
 
-// bookstorectl breakers …: each gives the exit code (CtlExit).
+// The `bookstorectl breakers` commands. Each returns the exit code (CtlExit).
 
-// Of the orchestrator at --url, or of every one of a platform on this machine: each judges for
-// itself.
+// Lists the breakers of the orchestrator at --url, or of every orchestrator of the local platform,
+// since each has its own breaker state.
 int breakers_list(const CtlOptions& options);
-// `breaker`: "fraud/checkout"; `mode` as the API spells it.
+// Sets or removes an override. `breaker` is e.g. "fraud/checkout"; `mode` is "forced_open",
+// "observing" or "automatic". Returns kCtlDone only if the change is active.
 int breakers_set(const CtlOptions& options, const std::string& breaker, const std::string& mode,
                  const std::string& reason);
 

@@ -31,7 +31,7 @@ using executor_client::GroupReport;
 
 constexpr base::DurationMs kGroupLookMs = 1'000;
 constexpr base::DurationMs kChangeMs = 10'000;
-constexpr base::DurationMs kCatchUpMs = 300'000;  // a new member gets every order
+constexpr base::DurationMs kCatchUpMs = 300'000;  // a new member must receive every order
 constexpr base::DurationMs kGroupAgainMs = 200;
 
 absl::Status choose_transport(const ClusterOptions& options) {
@@ -48,8 +48,8 @@ absl::Status choose_transport(const ClusterOptions& options) {
     if (Transport::of_process()->allows(member).ok()) continue;
     return absl::FailedPreconditionError(
         member +
-        " is another machine: name the folder with ca.pem and operator.pem by "
-        "--certificates DIR ('./bookstore certificates' makes them), or say --plaintext");
+        " is a remote host: specify --certificates DIR with ca.pem and operator.pem (see "
+        "'./bookstore certificates'), or use --plaintext");
   }
   return absl::OkStatus();
 }
@@ -59,7 +59,7 @@ bool inventory_answers(const platform::Endpoints& endpoints, const base::Clock& 
   return check.ask(base::Deadline::after(clock, kGroupLookMs)).ok();
 }
 
-// The members that were named, and those that they name.
+// A client for the members given in the options and any further members that they report.
 class Group {
  public:
   static absl::StatusOr<std::unique_ptr<Group>> find(const ClusterOptions& options) {
@@ -77,7 +77,7 @@ class Group {
     }
     std::unique_ptr<Group> group(new Group(std::move(members)));
     group->platform_ = std::move(here);
-    group->look();  // the one that leads may have come later than those that were named
+    group->look();  // discovers the leader, which may not be among the given members
     return group;
   }
 
@@ -91,20 +91,21 @@ class Group {
     }
     return executor_client::report_group(status);
   }
-  // And whether the orchestrators take orders, where these are a platform's of this machine.
+  // As report(), but for a local platform also checks whether the orchestrators accept orders.
   GroupReport look_around() {
     GroupReport report = look();
     if (!platform_) return report;
-    // First: a database that is away is also why inventory and payment do not answer.
+    // Lists these first, because a database outage also explains inventory and payment failures.
     const std::vector<std::string> sentences = turned_away(*platform_, clock_);
     report.why.insert(report.why.begin(), sentences.begin(), sentences.end());
-    // No orchestrator asks it, and the leader misses it only once there is an order.
+    // Probes inventory directly: no orchestrator calls it, and the leader detects an outage only
+    // when it executes an order.
     if (report.why.empty() && !inventory_answers(*platform_, clock_))
-      report.why.push_back("inventory does not answer, so the next order will wait; " +
+      report.why.push_back("inventory is not responding, so the next order will wait; " +
                            std::string(kIfItHangs));
     return report;
   }
-  // One process alone, whether it belongs to the group or not.
+  // Returns the status of the process at `address`, which need not be a cluster member.
   absl::StatusOr<executor::StatusReply> ask(const std::string& address) {
     Client only({.members = {address}}, clock_, random_);
     return only.status(within(kGroupLookMs)).at(0).status;
@@ -128,7 +129,7 @@ class Group {
   std::unique_ptr<Client> client_;
 };
 
-// What the group writes, and who keeps it from writing what others read already.
+// Describes the cluster's log format version and which members prevent an upgrade.
 std::string format_line(const GroupReport& report) {
   uint32_t newest = report.format;
   for (const GroupReport::Row& row : report.members) newest = std::max(newest, row.reads);
@@ -138,9 +139,9 @@ std::string format_line(const GroupReport& report) {
   for (const GroupReport::Row& row : report.members) {
     if (row.reads < newest) older.push_back(row.id);
   }
-  if (older.empty()) return absl::StrCat(line, "; ", newest, " as soon as all agree to it");
-  return absl::StrCat(line, "; ", newest,
-                      " once these members are newer too: ", absl::StrJoin(older, ", "));
+  if (older.empty()) return absl::StrCat(line, "; upgrades to ", newest, " once all members confirm it");
+  return absl::StrCat(line, "; upgrades to ", newest,
+                      " once these members are upgraded: ", absl::StrJoin(older, ", "));
 }
 
 void print_group(const GroupReport& report) {
@@ -151,7 +152,7 @@ void print_group(const GroupReport& report) {
   for (const GroupReport::Row& row : report.members) {
     const bool well = row.role == "leader" || row.role == "follower";
     const auto number = [&](uint64_t value) -> Cell {
-      return {row.role == "silent" ? "" : std::to_string(value)};
+      return {row.role == "unreachable" ? "" : std::to_string(value)};
     };
     rows.push_back({{row.id == 0 ? "?" : std::to_string(row.id)},
                     {row.role, well ? Colour::kGreen : Colour::kRed},
@@ -165,12 +166,12 @@ void print_group(const GroupReport& report) {
                     {row.version},
                     {row.reads == 0 ? "" : std::to_string(row.reads)}});
   }
-  console.table({"member", "role", "term", "last", "committed", "applied", "behind", "snapshot",
-                 "address", "version", "reads"},
+  console.table({"member", "role", "term", "last index", "committed", "applied", "lag", "snapshot",
+                 "address", "version", "max format"},
                 rows);
-  if (!report.name.empty()) console.line(absl::StrCat("group: ", report.name));
+  if (!report.name.empty()) console.line(absl::StrCat("cluster: ", report.name));
   console.line(report.leader == 0
-                   ? "orders: not known while nobody leads; accepted ones are kept"
+                   ? "orders: unknown while there is no leader; accepted orders are retained"
                    : absl::StrCat("orders: ", report.waiting, " waiting, ", report.executing,
                                   " executing, ", report.parked, " need attention"));
   if (report.format != 0) console.line(format_line(report));
@@ -181,10 +182,10 @@ int exit_of(const GroupReport& report) {
   return report.leader == 0 ? kCtlUnreachable : kCtlDone;
 }
 
-// Empty: done.
-std::optional<int> change(Group& group, executor::GroupChange what, uint64_t id,
+// Requests a membership or leadership change. Returns nullopt on success, else the exit code.
+std::optional<int> change(Group& group, executor::ClusterChange what, uint64_t id,
                           const std::string& address = "") {
-  executor::ChangeGroupRequest request;
+  executor::ChangeClusterRequest request;
   request.set_change(what);
   request.set_id(id);
   request.set_address(address);
@@ -201,7 +202,8 @@ const GroupReport::Row* find_row(const GroupReport& report, uint64_t id) {
   return nullptr;
 }
 
-// Until the group is as `done` wants it; says how far a new member is meanwhile.
+// Polls until `done` returns true, showing the catch-up progress of member `id`. Returns false on
+// timeout.
 bool wait_until(Group& group, uint64_t id, base::DurationMs patience_ms,
                 const std::function<bool(const GroupReport&)>& done) {
   const base::Deadline deadline = base::Deadline::after(group.clock(), patience_ms);
@@ -224,22 +226,22 @@ bool wait_until(Group& group, uint64_t id, base::DurationMs patience_ms,
   return false;
 }
 
-// Why the process at `address` cannot become this member; empty: it waits to be taken in. A group
-// that takes in one who is not there counts on it and never hears from it.
+// Returns why the process at `address` cannot join as member `id`, or "" if it can. Without this
+// check the cluster could add a member that never responds.
 std::string unfit(Group& group, uint64_t id, const std::string& address) {
   const GroupReport ours = group.look();
   const auto asked = group.ask(address);
   if (!asked.ok()) {
-    return absl::StrCat("nobody answers at ", address, ": start member ", id, " there first, by ",
-                        "'order_executor --member ", id, " --join --group ",
+    return absl::StrCat("no response from ", address, ": start member ", id, " there first with ",
+                        "'order_executor --member ", id, " --join --cluster ",
                         ours.name.empty() ? "NAME" : ours.name, "'");
   }
   if (asked->member() != id) {
-    return absl::StrCat("at ", address, " runs member ", asked->member(), ", not ", id);
+    return absl::StrCat("the process at ", address, " is member ", asked->member(), ", not ", id);
   }
   if (!asked->group().empty() && !ours.name.empty() && asked->group() != ours.name) {
-    return absl::StrCat("member ", id, " was started for the group '", asked->group(),
-                        "', and this one is '", ours.name, "' (--group)");
+    return absl::StrCat("member ", id, " was started for cluster '", asked->group(),
+                        "', but this cluster is '", ours.name, "' (--cluster)");
   }
   return "";
 }
@@ -248,7 +250,7 @@ int add(Group& group, uint64_t id, const std::string& address) {
   if (const std::string why = unfit(group, id, address); !why.empty()) {
     return complain(why, kCtlRefused);
   }
-  if (const auto exit_code = change(group, executor::GROUP_CHANGE_ADD, id, address)) {
+  if (const auto exit_code = change(group, executor::CLUSTER_CHANGE_ADD, id, address)) {
     return *exit_code;
   }
   const bool votes = wait_until(group, id, kCatchUpMs, [id](const GroupReport& report) {
@@ -258,8 +260,8 @@ int add(Group& group, uint64_t id, const std::string& address) {
   if (votes) return kCtlDone;
   return complain(
       absl::StrCat("member ", id,
-                   " belongs to the group and has not caught up yet: it gets its "
-                   "vote when it has; 'bookstorectl cluster status' shows how far it is"),
+                   " was added but has not caught up yet; it becomes a voter when it does. Check "
+                   "its progress with 'bookstorectl cluster status'"),
       kCtlUnreachable);
 }
 
@@ -282,7 +284,7 @@ int cluster_why(const ClusterOptions& options) {
   if (!group.ok()) return complain(base::str(group.status().message()), kCtlUnreachable);
   const GroupReport report = (*group)->look_around();
   if (report.why.empty()) {
-    std::printf("all is well: member %llu leads term %llu\n",
+    std::printf("cluster is healthy: member %llu is the leader in term %llu\n",
                 static_cast<unsigned long long>(report.leader),
                 static_cast<unsigned long long>(report.term));
   }
@@ -297,15 +299,15 @@ int cluster_add(const ClusterOptions& options, uint64_t id, const std::string& a
   if (!group.ok()) return complain(base::str(group.status().message()), kCtlUnreachable);
   const int exit_code = add(**group, id, address);
   if (exit_code == kCtlDone)
-    std::printf("member %llu votes\n", static_cast<unsigned long long>(id));
+    std::printf("member %llu added as a voter\n", static_cast<unsigned long long>(id));
   return exit_code;
 }
 
 int cluster_remove(const ClusterOptions& options, uint64_t id) {
   const auto group = Group::find(options);
   if (!group.ok()) return complain(base::str(group.status().message()), kCtlUnreachable);
-  if (const auto exit_code = change(**group, executor::GROUP_CHANGE_REMOVE, id)) return *exit_code;
-  std::printf("member %llu has left; stop its process and keep its folder away from the group\n",
+  if (const auto exit_code = change(**group, executor::CLUSTER_CHANGE_REMOVE, id)) return *exit_code;
+  std::printf("member %llu removed; stop its process and do not reuse its data folder\n",
               static_cast<unsigned long long>(id));
   return kCtlDone;
 }
@@ -314,19 +316,19 @@ int cluster_transfer(const ClusterOptions& options, uint64_t id) {
   const auto group = Group::find(options);
   if (!group.ok()) return complain(base::str(group.status().message()), kCtlUnreachable);
   if ((*group)->look().leader == id) {
-    std::printf("member %llu leads already\n", static_cast<unsigned long long>(id));
+    std::printf("member %llu is already the leader\n", static_cast<unsigned long long>(id));
     return kCtlDone;
   }
-  if (const auto exit_code = change(**group, executor::GROUP_CHANGE_LEAD, id)) return *exit_code;
+  if (const auto exit_code = change(**group, executor::CLUSTER_CHANGE_TRANSFER_LEADERSHIP, id)) return *exit_code;
   const bool leads = wait_until(**group, id, kChangeMs,
                                 [id](const GroupReport& report) { return report.leader == id; });
   if (!leads) {
     return complain(absl::StrCat("member ", id,
-                                 " did not take over in time; 'bookstorectl "
-                                 "cluster status' says who leads"),
+                                 " did not become the leader in time; check 'bookstorectl cluster "
+                                 "status'"),
                     kCtlUnreachable);
   }
-  std::printf("member %llu leads\n", static_cast<unsigned long long>(id));
+  std::printf("leadership transferred to member %llu\n", static_cast<unsigned long long>(id));
   return kCtlDone;
 }
 
@@ -335,10 +337,10 @@ int cluster_replace(const ClusterOptions& options, uint64_t old_id, uint64_t id,
   const auto group = Group::find(options);
   if (!group.ok()) return complain(base::str(group.status().message()), kCtlUnreachable);
   if (const int exit_code = add(**group, id, address); exit_code != kCtlDone) return exit_code;
-  if (const auto exit_code = change(**group, executor::GROUP_CHANGE_REMOVE, old_id)) {
+  if (const auto exit_code = change(**group, executor::CLUSTER_CHANGE_REMOVE, old_id)) {
     return *exit_code;
   }
-  std::printf("member %llu votes in place of %llu\n", static_cast<unsigned long long>(id),
+  std::printf("member %llu replaced member %llu\n", static_cast<unsigned long long>(id),
               static_cast<unsigned long long>(old_id));
   return kCtlDone;
 }
@@ -355,7 +357,7 @@ int cluster_configure(const ClusterOptions& options, std::optional<uint64_t> que
     return complain(base::str(reply.status().message()), kCtlUsage);
   }
   if (!reply.ok()) return complain(base::str(reply.status().message()), kCtlUnreachable);
-  std::printf("the queue holds %llu orders, %u are executed at once\n",
+  std::printf("queue capacity: %llu orders; executing capacity: %u orders\n",
               static_cast<unsigned long long>(reply->queue_capacity()),
               reply->executing_capacity());
   return kCtlDone;

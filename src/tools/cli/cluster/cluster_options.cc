@@ -11,6 +11,7 @@
 namespace bookstore::cli {
 namespace {
 
+// Parsed arguments, shared by the subcommand callbacks.
 struct Cluster {
   ClusterOptions options;
   uint64_t id = 0, old_id = 0;
@@ -22,7 +23,7 @@ using ClusterPtr = std::shared_ptr<Cluster>;
 
 std::string member_error(const std::string& text) {
   uint64_t number = 0;
-  return absl::SimpleAtoi(text, &number) && number > 0 ? "" : "is a member's number, such as 4";
+  return absl::SimpleAtoi(text, &number) && number > 0 ? "" : "must be a member id, such as 4";
 }
 
 std::string address_error(const std::string& text) {
@@ -33,18 +34,18 @@ std::string address_error(const std::string& text) {
 CLI::App* add_command(CLI::App& cluster, const ClusterPtr& to, const std::string& name,
                       const std::string& purpose) {
   CLI::App* const command = cluster.add_subcommand(name, purpose);
-  command->add_option("--state", to->options.state, "the folder of a platform on this machine")
+  command->add_option("--state", to->options.state, "state folder of a local platform")
       ->capture_default_str()
       ->type_name("DIR");
-  command->add_option("--members", to->options.members, "members elsewhere; one is enough")
+  command->add_option("--members", to->options.members, "remote members (one is sufficient)")
       ->delimiter(',')
       ->type_name("HOST:PORT,…");
   command
       ->add_option("--certificates", to->options.certificates,
-                   "a folder with ca.pem and operator.pem, for members elsewhere")
+                   "folder with ca.pem and operator.pem, for remote members")
       ->check(CLI::ExistingDirectory)
       ->type_name("DIR");
-  command->add_flag("--plaintext", to->options.plaintext, "speak with them unencrypted");
+  command->add_flag("--plaintext", to->options.plaintext, "connect without TLS");
   return command;
 }
 
@@ -53,11 +54,11 @@ void add_member(CLI::App& command, uint64_t& id, const std::string& name,
   command.add_option(name, id, purpose)
       ->required()
       ->check(CLI::Validator(member_error, ""))
-      ->type_name("NUMBER");
+      ->type_name("ID");
 }
 
 void add_address(CLI::App& command, const ClusterPtr& to) {
-  command.add_option("address", to->address, "where its process listens")
+  command.add_option("address", to->address, "listen address of the new member")
       ->required()
       ->check(CLI::Validator(address_error, ""))
       ->type_name("HOST:PORT");
@@ -65,51 +66,50 @@ void add_address(CLI::App& command, const ClusterPtr& to) {
 
 void add_looks(CLI::App& cluster, const ClusterPtr& to, int& exit_code) {
   CLI::App* const status =
-      add_command(cluster, to, "status", "Who belongs to the group, who leads, who is behind.");
-  status->add_flag("--json", to->options.as_json, "for programs");
+      add_command(cluster, to, "status", "Show the members, the leader and replication lag");
+  status->add_flag("--json", to->options.as_json, "print JSON");
   status->callback([to, &exit_code] { exit_code = cluster_status(to->options); });
-  status->footer("'behind' counts entries that the leader has and the member has not.");
+  status->footer("'lag' is the number of log entries by which a member trails the leader.");
   CLI::App* const why = add_command(
-      cluster, to, "why", "Why no orders are taken, or what else is wrong, and what helps.");
+      cluster, to, "why", "Diagnose problems, such as why orders are not accepted");
   why->callback([to, &exit_code] { exit_code = cluster_why(to->options); });
 }
 
 void add_changes(CLI::App& cluster, const ClusterPtr& to, int& exit_code) {
-  CLI::App* const add = add_command(cluster, to, "add", "Take a new member in.");
-  add_member(*add, to->id, "member", "its number: one that no member had before");
+  CLI::App* const add = add_command(cluster, to, "add", "Add a member to the cluster");
+  add_member(*add, to->id, "member", "id of the new member; must never have been used");
   add_address(*add, to);
   add->callback([to, &exit_code] { exit_code = cluster_add(to->options, to->id, to->address); });
   add->footer(
-      "Start its process first: order_executor --member NUMBER --join --group NAME, with an empty\n"
-      "folder; 'cluster status' shows the group's NAME. It gets every order, and its vote once it "
-      "has\n"
-      "caught up.");
-  CLI::App* const remove = add_command(cluster, to, "remove", "Let a member go.");
-  add_member(*remove, to->id, "member", "its number");
+      "First start the new member with an empty data folder:\n"
+      "  order_executor --member ID --join --cluster NAME\n"
+      "'cluster status' shows the cluster's NAME. The member becomes a voter once it has caught up.");
+  CLI::App* const remove = add_command(cluster, to, "remove", "Remove a member from the cluster");
+  add_member(*remove, to->id, "member", "id of the member to remove");
   remove->callback([to, &exit_code] { exit_code = cluster_remove(to->options, to->id); });
-  remove->footer("Refused when the rest would be no working majority.");
+  remove->footer("Rejected if the remaining members would not have a healthy quorum.");
   CLI::App* const replace =
-      add_command(cluster, to, "replace", "Take a new member in and let an old one go.");
-  add_member(*replace, to->old_id, "old", "the number of the one that goes");
-  add_member(*replace, to->id, "member", "the number of the one that comes");
+      add_command(cluster, to, "replace", "Add a new member, then remove an old one");
+  add_member(*replace, to->old_id, "old", "id of the member to remove");
+  add_member(*replace, to->id, "member", "id of the new member");
   add_address(*replace, to);
   replace->callback([to, &exit_code] {
     exit_code = cluster_replace(to->options, to->old_id, to->id, to->address);
   });
   CLI::App* const transfer =
-      add_command(cluster, to, "transfer", "Let a member lead, before its leader is stopped.");
-  add_member(*transfer, to->id, "member", "the number of the one that shall lead");
+      add_command(cluster, to, "transfer", "Transfer leadership, e.g. before stopping the leader");
+  add_member(*transfer, to->id, "member", "id of the new leader");
   transfer->callback([to, &exit_code] { exit_code = cluster_transfer(to->options, to->id); });
 }
 
 void add_settings(CLI::App& cluster, const ClusterPtr& to, int& exit_code) {
   CLI::App* const settings =
-      add_command(cluster, to, "settings", "Show or change the queue's settings, while it runs.");
+      add_command(cluster, to, "settings", "Show or change the queue settings at runtime");
   CLI::Option* const queue =
-      settings->add_option("--queue-capacity", to->queue, "orders that may wait")
+      settings->add_option("--queue-capacity", to->queue, "maximum queued orders")
           ->check(CLI::Range(1, 1'000'000));
   CLI::Option* const executing =
-      settings->add_option("--executing", to->executing, "orders executed at once")
+      settings->add_option("--executing", to->executing, "maximum concurrently executing orders")
           ->check(CLI::Range(1, 1'024));
   settings->callback([to, queue, executing, &exit_code] {
     exit_code = cluster_configure(

@@ -6,7 +6,7 @@ class App;
 
 namespace bookstore::cli {
 
-// Adds `cluster` and its commands; `exit_code` outlives the parse.
+// Adds `cluster` and its subcommands to bookstorectl. `exit_code` must outlive parsing.
 void add_cluster(CLI::App& app, int& exit_code);
 
 }  // namespace bookstore::cli

@@ -25,7 +25,7 @@ class Demo {
 
   std::string american_express() { return make_card_number(random_, "3782", 15); }
 
-  // "202, completed, stock -2, 1 capture".
+  // Places an order and describes the result, e.g. "202, completed, stock -2, 1 capture".
   absl::StatusOr<std::string> place(const Shopper& shopper, const CheckoutLine& line) {
     BOOKSTORE_ASSIGN_OR_RETURN(const int64_t before, shop_.free_stock(line.book_id));
     BOOKSTORE_ASSIGN_OR_RETURN(const http::Response answer,
@@ -54,12 +54,12 @@ class Demo {
     if (first.status != 202) return refusal(first);
     const std::string replay =
         second.headers.get("Idempotency-Replayed") == "true" ? "replayed" : "not replayed";
-    const std::string bytes = first.body == second.body ? "the same bytes" : "other bytes";
+    const std::string bytes = first.body == second.body ? "the same body" : "a different body";
     BOOKSTORE_ASSIGN_OR_RETURN(const std::string end, outcome(first, book_id, before));
     return std::to_string(second.status) + " " + replay + " with " + bytes + "; " + end;
   }
 
-  // Ninety-nine copies at once, sent by the fastest way, to a throw-away mailbox.
+  // Orders 99 copies with express shipping and a disposable e-mail address.
   absl::StatusOr<std::string> place_fraud() {
     Shopper thief = shopper();
     thief.name = "X Y";
@@ -74,7 +74,7 @@ class Demo {
  private:
   std::string new_key() { return "demo-" + base::make_ulid(clock_, random_); }
 
-  // "422 card_invalid, /card/number luhn_failed".
+  // Describes an error response, e.g. "422 card_invalid, /card/number luhn_failed".
   std::string refusal(const http::Response& answer) {
     std::string text = std::to_string(answer.status);
     const auto problem = json::parse(answer.body);
@@ -111,7 +111,7 @@ class Demo {
   std::vector<std::string>* const order_ids_;
 };
 
-// 0: every timeline is as it has to be.
+// Returns 0 if every timeline is complete and valid.
 int check_timelines(const platform::Endpoints& endpoints, const std::vector<std::string>& order_ids,
                     const base::Clock& clock, terminal::Console& console) {
   const auto report = check_causality({"127.0.0.1", endpoints.http_port_of(1)}, order_ids, "",
@@ -120,7 +120,7 @@ int check_timelines(const platform::Endpoints& endpoints, const std::vector<std:
   console.line(causality_sentence(*report));
   for (const std::string& problem : report->problems) console.line(problem);
   if (report->sound() && report->incomplete == 0) return 0;
-  return terminal::fail("the causality of the orders is not what it has to be");
+  return terminal::fail("causality check failed: timelines are invalid or incomplete");
 }
 
 }  // namespace
@@ -129,9 +129,9 @@ std::vector<DemoStep> demo_steps(Shop& shop, const base::Clock& clock, base::Ran
                                  std::vector<std::string>* order_ids) {
   const auto demo = std::make_shared<Demo>(shop, clock, random, order_ids);
   return {
-      {"a good order", "202, completed, stock -2, 1 capture",
+      {"a valid order", "202, completed, stock -2, 1 capture",
        [demo] { return demo->place_everyday(demo->shopper(), 2); }},
-      {"an American Express card: 15 digits, a code of 4", "202, completed, stock -1, 1 capture",
+      {"an American Express card (15 digits, 4-digit CVC)", "202, completed, stock -1, 1 capture",
        [demo] {
          Shopper shopper = demo->shopper();
          shopper.card_number = demo->american_express();
@@ -151,18 +151,18 @@ std::vector<DemoStep> demo_steps(Shop& shop, const base::Clock& clock, base::Ran
          shopper.expiry_year -= 3;
          return demo->place_everyday(shopper, 1);
        }},
-      {"a payment that is declined", "202, failed card_declined, stock +0, 0 captures",
+      {"a declined payment", "202, failed card_declined, stock +0, 0 captures",
        [demo] {
          Shopper shopper = demo->shopper();
-         shopper.card_number = "4000000000000002";  // the provider's test card for it
+         shopper.card_number = "4000000000000002";  // the provider's test card for a decline
          return demo->place_everyday(shopper, 1);
        }},
-      {"an order that looks like fraud", "422 order_declined",
+      {"a fraudulent order", "422 order_declined",
        [demo] { return demo->place_fraud(); }},
-      {"an order for more than the stock", "409 out_of_stock, /items/0/quantity out_of_stock",
+      {"an order that exceeds the stock", "409 out_of_stock, /items/0/quantity out_of_stock",
        [demo] { return demo->place_more_than_the_stock(); }},
-      {"one Idempotency-Key twice",
-       "202 replayed with the same bytes; 202, completed, stock -1, 1 capture",
+      {"a repeated Idempotency-Key",
+       "202 replayed with the same body; 202, completed, stock -1, 1 capture",
        [demo] { return demo->place_twice_with_one_key(); }},
   };
 }
@@ -186,14 +186,14 @@ int demo(const std::filesystem::path& state, bool check_causality) {
         {{step.name},
          {step.expected},
          {got, same ? terminal::Colour::kPlain : terminal::Colour::kRed},
-         {same ? "ok" : "DIFFERS", same ? terminal::Colour::kGreen : terminal::Colour::kRed}});
+         {same ? "ok" : "FAILED", same ? terminal::Colour::kGreen : terminal::Colour::kRed}});
   }
-  console.table({"order", "expected", "got", ""}, rows);
+  console.table({"scenario", "expected", "actual", "result"}, rows);
   if (differences == 0) {
     return check_causality ? check_timelines(*endpoints, order_ids, clock, console) : 0;
   }
   return terminal::fail(std::to_string(differences) + " of " + std::to_string(rows.size()) +
-                        " came out otherwise than expected");
+                        " scenarios failed");
 }
 
 }  // namespace bookstore::cli

@@ -10,22 +10,22 @@
 
 namespace bookstore::cli {
 
-// One thing that a shop must do right: what should come of it in one line, and a way to see what
-// does, in the same words.
+// One scenario of `./bookstore demo`. `run` performs it and returns a one-line description of the
+// result, which is compared with `expected`.
 struct DemoStep {
   std::string name;
   std::string expected;
   std::function<absl::StatusOr<std::string>()> play;
 };
 
-// Returns the eight demo steps: three that succeed and five that fail. Each run uses new
-// shoppers. The shop, clock and random must outlive the steps.
-// `order_ids` (may be null) gets every order that the shop names, and outlives the steps too.
+// Returns the eight demo steps: three that succeed and five that fail. Each run uses new shoppers.
+// If `order_ids` is not null, it receives the id of every order created. All arguments must outlive
+// the steps.
 std::vector<DemoStep> demo_steps(Shop& shop, const base::Clock& clock, base::Random& random,
                                  std::vector<std::string>* order_ids = nullptr);
 
-// Plays them against the platform of this folder; 0 when all came out as expected and, where asked,
-// every order's timeline is as it has to be.
+// Runs the steps against the platform in the state folder. Returns 0 if all results are as expected
+// and, with `check_causality`, every order's timeline is complete and valid.
 int demo(const std::filesystem::path& state, bool check_causality);
 
 }  // namespace bookstore::cli

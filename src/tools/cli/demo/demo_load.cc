@@ -93,7 +93,8 @@ void PlayOrders::shop(size_t first_door) {
   }
 }
 
-// False: this ends. When all shoppers wait for answers, turns are missed and not made up for.
+// Blocks until the next purchase is due. Returns false on shutdown. If all shoppers are busy,
+// missed slots are skipped and not made up later.
 bool PlayOrders::wait_for_turn() {
   std::unique_lock lock(mutex_);
   while (!stopping_) {
@@ -143,7 +144,7 @@ std::string PlayOrders::buy(std::vector<std::unique_ptr<http::Client>>& doors, s
       const auto order = json::parse(answer->body);
       if (answer->status == 202 && order.ok()) return text_at(*order, "/id");
       const std::lock_guard lock(mutex_);
-      books_.clear();  // perhaps one is sold out
+      books_.clear();  // a cached book may be sold out
       return "";
     }
     door = (door + 1) % doors.size();

@@ -17,32 +17,34 @@
 
 namespace bookstore::cli {
 
-// Shoppers who buy as long as somebody wants them to, so that whoever breaks a platform sees what
-// it costs them. Each does as the API asks of a client: one purchase, one key, sent again until
-// there is an answer, at the next orchestrator if need be. Any thread.
+// Generates checkout traffic for fault injection (`up --play`), so that the effect of a fault on
+// shoppers is visible. Each simulated shopper follows the API's retry contract: it uses one
+// idempotency key per purchase and retries, on the next orchestrator, until it gets a final
+// response. Thread-safe.
 class PlayOrders {
  public:
+  // Maximum rate in orders per second.
   static constexpr int kRateMax = 20;
 
-  // All outlive this.
+  // All arguments must outlive this object. The initial rate is 0.
   PlayOrders(const platform::Endpoints& endpoints, postgres::Pool& pool, const base::Clock& clock,
              base::Random& random);
   ~PlayOrders();
   PlayOrders(const PlayOrders&) = delete;
   PlayOrders& operator=(const PlayOrders&) = delete;
 
-  // 0: nobody buys any more; who has begun goes on until the answer.
+  // Clamps the rate to [0, kRateMax]. At 0 no new purchases start; those in flight still finish.
   void set_rate(int orders_a_second);
 
   struct Count {
     int a_second = 0;
-    uint64_t promised = 0;  // 202
-    uint64_t refused = 0;   // another final answer, or none within a minute
-    uint64_t again = 0;     // times that somebody had to try again
-    uint64_t waiting = 0;   // shoppers without an answer yet
+    uint64_t promised = 0;  // received 202
+    uint64_t refused = 0;  // any other final response, or none within a minute
+    uint64_t again = 0;  // requests that were retried
+    uint64_t waiting = 0;  // purchases in flight
   };
   Count count() const;
-  // The orders that were promised, the latest kPromisedMax of them.
+  // Returns the ids of the most recent kAcceptedMax accepted orders.
   std::vector<std::string> promised() const;
 
  private:
@@ -52,9 +54,9 @@ class PlayOrders {
   void shop(size_t first_door);
   bool wait_for_turn();
   bool pause(base::DurationMs pause_ms);
-  // A book with enough copies; empty when nobody can say one now.
+  // Returns a book with enough stock, or "" if there is none or the query fails.
   std::string choose_book();
-  // Empty: nobody answered in time, or this ends.
+  // Returns the order id, or "" after a rejection, a timeout or shutdown.
   std::string buy(std::vector<std::unique_ptr<http::Client>>& doors, size_t& door,
                   const std::string& body);
 
@@ -62,10 +64,10 @@ class PlayOrders {
   postgres::Pool& pool_;
   const base::Clock& clock_;
   base::Random& random_;
-  mutable std::mutex mutex_;  // guards what follows but threads_
+  mutable std::mutex mutex_;  // guards all fields below except threads_
   std::condition_variable changed_;
   Count count_;
-  base::SteadyMs next_ms_ = 0;  // whose turn comes next, when
+  base::SteadyMs next_ms_ = 0;  // earliest start of the next purchase
   std::deque<std::string> promised_;
   std::vector<std::string> books_;
   bool stopping_ = false;

@@ -38,28 +38,29 @@ json::Object process_json(const platform::Playground::View& view) {
   json::Array possible;
   for (const Fault fault : view.possible) possible.push_back(json::Value(name_of(fault)));
   return {{"name", view.service.name},
-          {"runs", view.service.state == platform::ServiceState::kRunning},
-          {"ended", view.service.ends},
+          {"running", view.service.state == platform::ServiceState::kRunning},
+          {"exits", view.service.ends},
           {"possible", std::move(possible)},
           {"fault", view.fault ? json::Value(name_of(*view.fault)) : json::Value(nullptr)},
-          {"left_ms", view.left_ms}};
+          {"remaining_ms", view.left_ms}};
 }
 
 json::Object orders_json(const PlayOrders::Count& count) {
-  return {{"a_second", count.a_second},
-          {"promised", count.promised},
-          {"refused", count.refused},
-          {"again", count.again},
+  return {{"per_second", count.a_second},
+          {"accepted", count.promised},
+          {"rejected", count.refused},
+          {"retries", count.again},
           {"waiting", count.waiting}};
 }
 
-// What each invariant of the audit means to a shop; anything else is `other`.
+// Maps an audit invariant to the category that the console shows. The default is `other`.
 std::string_view kind_of(const std::string& invariant) {
   static const std::map<std::string, std::string_view> kKinds = {{"promised", "lost"},
                                                                  {"charged", "charged_wrongly"},
                                                                  {"captured", "charged_wrongly"},
                                                                  {"authorised", "charged_wrongly"},
                                                                  {"stock", "oversold"},
+                                                                 {"oversold", "oversold"},
                                                                  {"held", "oversold"},
                                                                  {"sold", "oversold"}};
   const auto kind = kKinds.find(invariant);
@@ -82,21 +83,21 @@ json::Object audit_json(const AuditReport& report, base::WallMs at_ms) {
   json::Object audit{
       {"at", base::format_rfc3339(at_ms)},
       {"completed", figure("completed")},
-      {"under_way", figure("submitting") + figure("accepted") + figure("executing")}};
+      {"in_flight", figure("submitting") + figure("accepted") + figure("executing")}};
   for (const auto& [kind, count] : wrong) audit[kind] = count;
   audit["findings"] = std::move(findings);
   return audit;
 }
 
-// Everything may be left out; what is of another kind is as if it were.
+// Parses the options of "cut_off". All fields are optional, and one of the wrong type is ignored.
 platform::Cut cut_of(const json::Object& body) {
   platform::Cut cut;
   const auto yes = [&](const char* name) {
     const json::Value* value = body.if_contains(name);
     return value != nullptr && value->is_bool() && value->get_bool();
   };
-  cut.hears = yes("hears");
-  cut.speaks = yes("speaks");
+  cut.hears = yes("allow_inbound");
+  cut.speaks = yes("allow_outbound");
   const json::Value* const from = body.if_contains("from");
   if (from != nullptr && from->is_array()) {
     for (const json::Value& other : from->get_array()) {
@@ -112,7 +113,8 @@ platform::Cut cut_of(const json::Object& body) {
 
 }  // namespace
 
-// All that serves the door, in the order in which it must end: from the last to the first.
+// The server and everything that its handlers use. Members are declared in dependency order, so the
+// server is destroyed first.
 class PlayDoor::Room {
  public:
   Room(platform::Playground& playground, const platform::Endpoints& endpoints)
@@ -120,7 +122,7 @@ class PlayDoor::Room {
     router_.add("GET", "/play", guarded([this](const ExchangePtr& exchange) { show(exchange); }));
     router_.add("POST", "/play", guarded([this](const ExchangePtr& exchange) { act(exchange); }));
   }
-  // Shoppers who wait for something that is broken would hold up the end.
+  // Heals all faults first, because shoppers blocked on a faulty process would delay shutdown.
   ~Room() {
     for (const auto& view : playground_.processes()) playground_.mend(view.service.name);
     threads_.stop();
@@ -136,7 +138,7 @@ class PlayDoor::Room {
     return [this, handler = std::move(handler)](const ExchangePtr& exchange) {
       const auto shown = exchange->request().header("Authorization");
       if (crypto::equal_constant_time(shown, "Bearer " + secret_)) return handler(exchange);
-      exchange->respond(refusal(403, "token_wrong", "This door is for the platform's own."));
+      exchange->respond(refusal(403, "token_wrong", "The fault injection secret is missing or wrong."));
     };
   }
 
@@ -155,7 +157,8 @@ class PlayDoor::Room {
     audit_soon();
   }
 
-  // Looks again, unless that was done a moment ago: whoever asks next has the answer.
+  // Starts an audit in the background, unless one is running or ended less than kAuditIntervalMs
+  // ago. A later request returns its result.
   void audit_soon() {
     const std::lock_guard lock(mutex_);
     if (auditing_ || clock_.steady_ms() < audited_ms_ + kAuditEveryMs) return;
@@ -164,7 +167,8 @@ class PlayDoor::Room {
       const auto report = audit(pool_, base::Deadline::after(clock_, kAuditMs), orders_.promised(),
                                 AuditMoment::kUnderWay);
       const std::lock_guard audited(mutex_);
-      if (report.ok()) audit_ = audit_json(*report, at_ms);  // else the last one, with its time
+      // On failure, keeps the previous result and its timestamp.
+      if (report.ok()) audit_ = audit_json(*report, at_ms);
       audited_ms_ = clock_.steady_ms();
       auditing_ = false;
     });
@@ -172,20 +176,21 @@ class PlayDoor::Room {
 
   void act(const ExchangePtr& exchange) {
     const auto body = json::parse(exchange->request().body);
-    const std::string does = body.ok() ? text_at(*body, "/does") : "";
+    const std::string does = body.ok() ? text_at(*body, "/action") : "";
     const std::string process = body.ok() ? text_at(*body, "/process") : "";
     absl::Status done;
     if (const auto fault = platform::fault_from_name(does)) {
       done = playground_.do_to(process, *fault, cut_of(body->as_object()));
-    } else if (does == "mend") {
+    } else if (does == "heal") {
       playground_.mend(process);
-    } else if (does == "orders" && body->as_object().contains("a_second") &&
-               body->at("a_second").is_int64()) {
+    } else if (does == "orders" && body->as_object().contains("per_second") &&
+               body->at("per_second").is_int64()) {
       orders_.set_rate(static_cast<int>(
-          std::clamp<int64_t>(body->at("a_second").get_int64(), 0, PlayOrders::kRateMax)));
+          std::clamp<int64_t>(body->at("per_second").get_int64(), 0, PlayOrders::kRateMax)));
     } else {
       done = absl::InvalidArgumentError(
-          "does is kill, freeze, cut_off, slow or mend, with a process; or orders, with a_second.");
+          "action must be kill, freeze, cut_off, slow or heal, with a process; or orders, with "
+          "per_second.");
     }
     if (done.ok()) return show(exchange);
     const bool invalid = absl::IsInvalidArgument(done);
@@ -200,7 +205,7 @@ class PlayDoor::Room {
   const platform::Endpoints endpoints_;
   postgres::Pool pool_{{.conninfo = endpoints_.database, .connections_max = 2}, clock_};
   PlayOrders orders_{endpoints_, pool_, clock_, random_};
-  std::mutex mutex_;  // guards the next three
+  std::mutex mutex_;  // guards the next three fields
   json::Value audit_ = nullptr;
   base::SteadyMs audited_ms_ = 0;
   bool auditing_ = false;

@@ -11,25 +11,29 @@
 
 namespace bookstore::cli {
 
-// What the console's "Break it yourself" asks for, over HTTP on the loopback address, for the
-// orchestrators of this platform alone: they know its secret, and who their operators are.
-//   GET /play   processes, the demo orders, the audit of the last seconds
-//   POST /play  {"does": "kill" | "freeze" | "cut_off" | "slow" | "mend", "process": NAME}
-//               and with "cut_off", if not from everybody and for good: "from": [NAME, …],
-//               "hears": true, "speaks": true, "delay_ms": up to kDelayMaxMs
-//               {"does": "orders", "a_second": 0 to PlayOrders::kRateMax}
+// HTTP server on the loopback address behind the console's fault injection page. It runs in the
+// supervisor process under `up --play`. Only this platform's orchestrators have its secret; they
+// authenticate the operator and forward the request.
+//
+//   GET /play   returns the processes, the demo load's counters and the latest audit
+//   POST /play  {"action": "kill" | "freeze" | "cut_off" | "slow" | "heal", "process": NAME}
+//               {"action": "orders", "per_second": 0 to DemoLoad::kRateMax}
+//
+// By default "cut_off" is a full partition. These optional fields narrow it: "from": [NAME, …],
+// "allow_inbound": true, "allow_outbound": true and "delay_ms" (at most kDelayMaxMs).
 class PlayDoor {
  public:
   static constexpr int64_t kDelayMaxMs = 10'000;
 
-  // `playground` outlives the door.
+  // Starts the server on a free port. The fault injector must outlive it. Destroying the server
+  // heals all faults.
   static absl::StatusOr<std::unique_ptr<PlayDoor>> open(platform::Playground& playground,
                                                         const platform::Endpoints& endpoints);
   ~PlayDoor();
   PlayDoor(const PlayDoor&) = delete;
   PlayDoor& operator=(const PlayDoor&) = delete;
 
-  // "SECRET@127.0.0.1:PORT", the --play of an orchestrator.
+  // Returns "SECRET@127.0.0.1:PORT", the value of an orchestrator's --play option.
   const std::string& address() const { return address_; }
 
  private:

@@ -22,7 +22,7 @@ class PlayDoorTest : public testing::Test {
     };
     ASSERT_TRUE(supervisor_.wait("payment", runs, base::Deadline::after(clock_, 20'000)));
     platform::Endpoints endpoints;
-    endpoints.http_port = 1;  // nobody sells there
+    endpoints.http_port = 1;  // no orchestrator listens on this port
     endpoints.database = postgres::TestDatabase::shared().conninfo();
     auto door = PlayDoor::open(playground_, endpoints);
     ASSERT_TRUE(door.ok()) << door.status();
@@ -30,7 +30,7 @@ class PlayDoorTest : public testing::Test {
   }
   ~PlayDoorTest() override { std::filesystem::remove_all(folder_); }
 
-  // The status and what was answered.
+  // Sends an authenticated request and returns the status and body.
   std::pair<int, json::Value> ask(const std::string& method, const std::string& body = "") {
     const std::string& address = door_->address();
     http::Client client("127.0.0.1", std::stoi(address.substr(address.rfind(':') + 1)), clock_);
@@ -42,7 +42,7 @@ class PlayDoorTest : public testing::Test {
   }
 
   const std::filesystem::path folder_ =
-      std::filesystem::temp_directory_path() / ("play_door_test." + std::to_string(getpid()));
+      std::filesystem::temp_directory_path() / ("fault_server_test." + std::to_string(getpid()));
   const base::SystemClock clock_;
   base::SeededRandom random_{1};
   platform::LogBook logs_{folder_};
@@ -52,27 +52,27 @@ class PlayDoorTest : public testing::Test {
   std::unique_ptr<PlayDoor> door_;
 };
 
-TEST_F(PlayDoorTest, AProcessIsBrokenAndMended) {
-  const auto [status, frozen] = ask("POST", R"({"does":"freeze","process":"payment"})");
+TEST_F(PlayDoorTest, InjectsAndHealsFault) {
+  const auto [status, frozen] = ask("POST", R"({"action":"freeze","process":"payment"})");
   EXPECT_EQ(status, 200);
   EXPECT_EQ(frozen.at("processes").at(0).at("fault"), "freeze");
-  EXPECT_EQ(ask("POST", R"({"does":"slow","process":"payment"})").first, 409);
-  const auto [again, mended] = ask("POST", R"({"does":"mend","process":"payment"})");
+  EXPECT_EQ(ask("POST", R"({"action":"slow","process":"payment"})").first, 409);
+  const auto [again, mended] = ask("POST", R"({"action":"heal","process":"payment"})");
   EXPECT_TRUE(mended.at("processes").at(0).at("fault").is_null());
-  for (const char* wrong : {R"({"does":"explode"})", "[]", "", R"({"does":"orders"})"}) {
+  for (const char* wrong : {R"({"action":"explode"})", "[]", "", R"({"action":"orders"})"}) {
     EXPECT_EQ(ask("POST", wrong).first, 422) << wrong;
   }
 }
 
-TEST_F(PlayDoorTest, AProcessIsCutOffFromSomebodyOrOneWay) {
+TEST_F(PlayDoorTest, AcceptsPartialAndOneWayPartition) {
   const auto [status, cut] = ask(
       "POST",
-      R"({"does":"cut_off","process":"payment","from":["executor"],"hears":true,"delay_ms":5})");
+      R"({"action":"cut_off","process":"payment","from":["executor"],"allow_inbound":true,"delay_ms":5})");
   EXPECT_EQ(status, 200);
   EXPECT_EQ(cut.at("processes").at(0).at("fault"), "cut_off");
 }
 
-TEST_F(PlayDoorTest, TheAuditIsTakenWhileSomebodyLooks) {
+TEST_F(PlayDoorTest, GetRequestTriggersAudit) {
   const base::Deadline deadline = base::Deadline::after(clock_, 20'000);
   json::Value audit = ask("GET").second.at("audit");
   while (audit.is_null() && !deadline.passed(clock_)) audit = ask("GET").second.at("audit");
@@ -80,11 +80,11 @@ TEST_F(PlayDoorTest, TheAuditIsTakenWhileSomebodyLooks) {
   EXPECT_EQ(audit.at("lost"), 0);
 }
 
-TEST_F(PlayDoorTest, WhoDoesNotKnowTheSecretStaysOutside) {
+TEST_F(PlayDoorTest, RejectsRequestWithoutSecret) {
   const std::string& address = door_->address();
   http::Client client("127.0.0.1", std::stoi(address.substr(address.rfind(':') + 1)), clock_);
   const auto answer = client.request("POST", "/play", {{"Authorization", "Bearer "}},
-                                     R"({"does":"kill","process":"payment"})",
+                                     R"({"action":"kill","process":"payment"})",
                                      base::Deadline::after(clock_, 10'000));
   ASSERT_TRUE(answer.ok()) << answer.status();
   EXPECT_EQ(answer->status, 403);

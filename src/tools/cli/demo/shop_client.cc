@@ -21,7 +21,7 @@ constexpr postgres::Statement kLeastStock{
     "ORDER BY free, book_id LIMIT 1"};
 constexpr postgres::Statement kFreeStock{
     "SELECT free AS n FROM inventory.published_stock WHERE book_id = $1"};
-// The provider's keys are ours: order id, a colon, the step.
+// The provider's idempotency keys have the form "<order id>:<step>".
 constexpr postgres::Statement kCaptures{
     "SELECT count(*) AS n FROM sandbox.published_ledger "
     "WHERE kind = 'capture' AND outcome = 'approved' AND starts_with(key, $1 || ':')"};
@@ -102,7 +102,7 @@ absl::StatusOr<json::Value> Shop::order(const std::string& order_id, base::Deadl
       client_.request("GET", "/v1/orders/" + order_id, {{"Prefer", "wait=5"}}, "",
                       deadline.at_most(clock_, kCheckoutRequestMs)));
   if (response.status != 200)
-    return absl::UnavailableError("GET /v1/orders/" + order_id + " answers " +
+    return absl::UnavailableError("GET /v1/orders/" + order_id + " returned HTTP " +
                                   std::to_string(response.status));
   return json::parse(response.body);
 }
@@ -123,7 +123,7 @@ absl::StatusOr<std::string> Shop::everyday_book(int64_t copies) {
       pool_.query(kEverydayBook, {copies}, base::Deadline::after(clock_, kQueryMs)));
   if (result.empty())
     return absl::FailedPreconditionError("no book has " + std::to_string(copies) +
-                                         " copies left; './bookstore import' a file with more");
+                                         " copies left; add stock with './bookstore import'");
   return result[0].text("book_id");
 }
 
@@ -139,7 +139,7 @@ absl::StatusOr<CheckoutLine> Shop::more_than_the_stock() {
 absl::StatusOr<int64_t> Shop::number(const postgres::Statement& statement, const std::string& key) {
   BOOKSTORE_ASSIGN_OR_RETURN(
       const auto result, pool_.query(statement, {key}, base::Deadline::after(clock_, kQueryMs)));
-  if (result.empty()) return absl::NotFoundError("nothing is known of " + key);
+  if (result.empty()) return absl::NotFoundError("no row found for " + key);
   return result[0].int64("n");
 }
 

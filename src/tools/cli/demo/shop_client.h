@@ -13,8 +13,8 @@
 
 namespace bookstore::cli {
 
-// A shopper who was never here before: name, e-mail, address and card are new each time, so that
-// nothing that earlier orders left behind has a say.
+// A generated first-time shopper. The name, e-mail address, postal address and card are random, so
+// that earlier orders do not affect the fraud score.
 struct Shopper {
   std::string name;
   std::string email;
@@ -22,13 +22,13 @@ struct Shopper {
   std::string city;
   std::string postal_code;
   std::string country;
-  std::string card_number;  // passes the check digit
+  std::string card_number;  // passes the Luhn check
   int expiry_year = 0;
   std::string cvc = "123";
 };
 Shopper make_shopper(const base::Clock& clock, base::Random& random);
-// A number with a right check digit; Visa's by default, and then no provider's test number with a
-// meaning.
+// Returns a random card number that passes the Luhn check. The default prefix gives a Visa number
+// that is not one of the provider's special test cards.
 std::string make_card_number(base::Random& random, std::string begins = "453201",
                              size_t digits = 16);
 
@@ -36,30 +36,33 @@ struct CheckoutLine {
   std::string book_id;
   int64_t quantity = 1;
 };
+// Returns the JSON body of POST /v1/checkout for one order line.
 std::string checkout_body(const Shopper& shopper, const CheckoutLine& line,
                           const std::string& shipping_class = "standard");
 
-// A running platform as a shopper sees it, and, for checks, through the database's published views.
-// One thread.
+// Client for a running platform, used by the demo, the benchmarks and the system tests. It places
+// orders through the public HTTP API and checks their effects in the database's published views.
+// Not thread-safe.
 class Shop {
  public:
-  // At an orchestrator of the platform, from 1.
+  // `orchestrator` is the instance to use, starting at 1. `clock` must outlive the client.
   Shop(const platform::Endpoints& endpoints, const base::Clock& clock, int orchestrator = 1);
 
-  // Of every answer; see http::Client.
+  // Sets a listener that is called for every response; see http::Client.
   void listen(http::Client::Listener listener) { client_.listen(std::move(listener)); }
 
   absl::StatusOr<http::Response> checkout(const std::string& body, const std::string& key);
-  // Waits until the order has ended (or parked); its JSON.
+  // Waits until the order is final or needs attention, and returns its JSON.
   absl::StatusOr<json::Value> wait_for_end(const std::string& order_id, base::Deadline deadline);
   absl::StatusOr<json::Value> order(const std::string& order_id, base::Deadline deadline);
 
-  // A book with stock to spare and an everyday price.
+  // Returns a random book with at least `copies` free copies and a price of 500 to 2500 minor
+  // units.
   absl::StatusOr<std::string> everyday_book(int64_t copies = 20);
-  // The book with the least stock; its quantity + 1 is an order that cannot be fulfilled.
+  // Returns a line that orders one copy too many of the book with the least stock.
   absl::StatusOr<CheckoutLine> more_than_the_stock();
   absl::StatusOr<int64_t> free_stock(const std::string& book_id);
-  // What the provider itself says it captured for this order.
+  // Returns the number of approved captures for this order in the provider's own ledger.
   absl::StatusOr<int64_t> captures(const std::string& order_id);
 
  private:
@@ -70,7 +73,7 @@ class Shop {
   postgres::Pool pool_;
 };
 
-// The text at a JSON pointer, or empty.
+// Returns the string at a JSON pointer, or "" if there is none.
 std::string text_at(const json::Value& value, const char* pointer);
 
 }  // namespace bookstore::cli

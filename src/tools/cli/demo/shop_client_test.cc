@@ -10,7 +10,7 @@
 namespace bookstore::cli {
 namespace {
 
-// Written apart from make_card_number: from the right, every second digit counts twice.
+// Independent implementation of the Luhn check: doubles every second digit from the right.
 bool passes_luhn(const std::string& number) {
   int sum = 0;
   bool twice = false;
@@ -21,7 +21,7 @@ bool passes_luhn(const std::string& number) {
   return sum % 10 == 0;
 }
 
-TEST(Shopper, CardsPassTheCheckDigitAndAreNewEachTime) {
+TEST(Shopper, CardNumbersPassLuhnAndAreUnique) {
   base::SeededRandom random(11);
   std::set<std::string> numbers;
   for (int i = 0; i < 1000; ++i) {
@@ -33,7 +33,7 @@ TEST(Shopper, CardsPassTheCheckDigitAndAreNewEachTime) {
   EXPECT_EQ(numbers.size(), 1000u);
 }
 
-TEST(Shopper, CardsOfOtherNetworksHaveTheirLength) {
+TEST(Shopper, CardNumberHasRequestedPrefixAndLength) {
   base::SeededRandom random(14);
   const std::string number = make_card_number(random, "3782", 15);
   EXPECT_TRUE(number.starts_with("3782")) << number;
@@ -41,7 +41,7 @@ TEST(Shopper, CardsOfOtherNetworksHaveTheirLength) {
   EXPECT_TRUE(passes_luhn(number)) << number;
 }
 
-TEST(Shopper, NobodyWasHereBefore) {
+TEST(Shopper, EmailAddressesAreUnique) {
   base::SeededRandom random(12);
   const base::SystemClock clock;
   std::set<std::string> emails;
@@ -49,7 +49,7 @@ TEST(Shopper, NobodyWasHereBefore) {
   EXPECT_EQ(emails.size(), 200u);
 }
 
-TEST(CheckoutBody, SaysWhatTheApiAsksFor) {
+TEST(CheckoutBody, ContainsRequiredFields) {
   base::SeededRandom random(13);
   const base::SystemClock clock;
   const Shopper shopper = make_shopper(clock, random);

@@ -15,22 +15,18 @@ namespace bookstore::cli {
 namespace {
 
 constexpr char kFooter[] =
-    "Makes DIR/ca.pem, the shop's authority, with its key DIR/ca.key; and for each role a file "
-    "with\n"
-    "a key and a certificate, DIR/executor.pem and so on. Only their owner reads them.\n\n"
-    "Each machine gets ca.pem and the files of the roles that run there, and each process\n\n"
+    "Creates the certificate authority (DIR/ca.pem and DIR/ca.key) and one file per role with a\n"
+    "key and a certificate, e.g. DIR/executor.pem. Keys are readable only by their owner.\n\n"
+    "Copy ca.pem and the files of the local roles to each host, and start each process with:\n\n"
     "  --tls-ca ca.pem --tls-certificate executor.pem\n\n"
-    "ca.key stays where you run this command, best on a machine that sells nothing: whoever has "
-    "it\n"
-    "can make an executor, and an executor moves money.\n\n"
-    "Renewal: run the command again, in the same folder, before the certificates end, and copy "
-    "the\n"
-    "new files over the old ones (with mv, so that nobody reads half a file). Processes take them\n"
-    "up within two seconds, without a restart. Two weeks before the end /readyz and the log of "
-    "each\n"
-    "start say so. The authority holds for ten years; to replace it, or after ca.key was stolen,\n"
-    "make another in an empty folder, give all machines a ca.pem with both certificates, then the\n"
-    "new files, then the new ca.pem alone.";
+    "Do not distribute ca.key; keep it off the production hosts. With it, an attacker can issue\n"
+    "an executor certificate and initiate payments.\n\n"
+    "To renew, run the command again on the same folder before the certificates expire, and\n"
+    "replace the old files atomically (with mv). Processes reload them within two seconds,\n"
+    "without a restart. /readyz and the startup log warn two weeks before expiry.\n\n"
+    "The authority is valid for ten years. To replace it, or if ca.key is compromised, create a\n"
+    "new one in an empty folder. Then deploy, in this order: a ca.pem with both authorities, the\n"
+    "new role files, and the new ca.pem alone.";
 
 std::string day_of(base::WallMs time_ms) {
   return base::format_rfc3339(time_ms).substr(0, sizeof("2026-12-31") - 1);
@@ -48,8 +44,8 @@ int certificates(const std::filesystem::path& folder, int days) {
   }
   terminal::Console console(stdout);
   console.table({"role", "key and certificate", "valid until"}, rows);
-  console.line("trusted by all: " + (folder / "ca.pem").string());
-  console.line("keep to yourself: " + (folder / "ca.key").string());
+  console.line("CA certificate (copy to every host): " + (folder / "ca.pem").string());
+  console.line("CA key (keep secret): " + (folder / "ca.key").string());
   return 0;
 }
 
@@ -59,10 +55,10 @@ void add_certificates(CLI::App& app, const std::shared_ptr<int>& exit_code) {
   auto folder = std::make_shared<std::filesystem::path>();
   auto days = std::make_shared<int>(platform::kCertificateDays);
   CLI::App* const command = app.add_subcommand("certificates", command_summary("certificates"));
-  command->add_option("folder", *folder, "a new folder, or the one to renew")
+  command->add_option("folder", *folder, "output folder; an existing one is renewed")
       ->required()
       ->type_name("DIR");
-  command->add_option("--days", *days, "how long the certificates are valid")
+  command->add_option("--days", *days, "validity period in days")
       ->capture_default_str()
       ->check(CLI::Range(1, platform::kAuthorityDays))
       ->type_name("N");

@@ -13,7 +13,7 @@
 namespace bookstore::cli {
 namespace {
 
-// The last `lines` lines of the text.
+// Returns the last `lines` lines of `text`.
 std::string_view tail(std::string_view text, int lines) {
   size_t start = text.size();
   for (int line = 0; line <= lines && start != std::string_view::npos; ++line)
@@ -21,7 +21,7 @@ std::string_view tail(std::string_view text, int lines) {
   return start == std::string_view::npos ? text : text.substr(start + 1);
 }
 
-// Prints what is added to a file from `offset` on, across its being replaced by a new one.
+// Prints the data appended to a file after `offset`, and follows the file across log rotation.
 class Follower {
  public:
   Follower(std::filesystem::path path, off_t offset)
@@ -64,7 +64,7 @@ int follow(const std::filesystem::path& path, off_t offset) {
   std::array<char, 4096> events;
   for (;;) {
     follower.print_new();
-    if (std::ferror(stdout) != 0) return 0;  // nobody reads any more
+    if (std::ferror(stdout) != 0) return 0;  // stdout was closed
     pollfd changed{watch.get(), POLLIN, 0};
     poll(&changed, 1, -1);
     while (read(watch.get(), events.data(), events.size()) > 0) {
@@ -77,16 +77,16 @@ int follow(const std::filesystem::path& path, off_t offset) {
 int logs(const LogsOptions& options) {
   const platform::StateDir state(options.state);
   const std::string name = options.service.empty() ? "platform" : options.service;
-  // A log of that name would be of an earlier run.
+  // With several instances, a log with the bare service name would be left from an earlier run.
   if (const auto now = platform::running_endpoints(state);
       now.ok() &&
       (now->grpc.contains(name + "-1") || (name == "orchestrator" && now->orchestrators > 1)))
-    return terminal::fail("there are several of '" + name + "': say " + name + "-1, " + name +
+    return terminal::fail("'" + name + "' has several instances; specify " + name + "-1, " + name +
                           "-2 …");
   const std::filesystem::path path = state.logs() / (name + ".log");
   const auto text = base::read_file(path);
   if (!text.ok())
-    return terminal::fail("there is no log of '" + name + "' in " + state.logs().string() +
+    return terminal::fail("no log for '" + name + "' in " + state.logs().string() +
                           "; './bookstore status' lists the services");
   const std::string_view shown = tail(*text, options.lines);
   std::fwrite(shown.data(), 1, shown.size(), stdout);

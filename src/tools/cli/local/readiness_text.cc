@@ -24,14 +24,14 @@ std::vector<std::string> turned_away(const std::string& orchestrator, const json
   std::vector<std::string> sentences;
   const json::Object* const report = readyz.if_object();
   const json::Value* const checks = report == nullptr ? nullptr : report->if_contains("checks");
-  if (checks == nullptr || !checks->is_array()) return {orchestrator + " does not say how it is"};
+  if (checks == nullptr || !checks->is_array()) return {orchestrator + " returned an invalid /readyz response"};
   for (const json::Value& check : checks->get_array()) {
     if (!denies(check, "ready")) continue;
     const std::string reason = text_at(check, "/reason");
     const bool sells = denies(check, "required") || text_at(check, "/code") == postgres::kOneServer;
-    sentences.push_back(absl::StrCat(orchestrator, sells ? " is degraded: " : " takes no orders: ",
+    sentences.push_back(absl::StrCat(orchestrator, sells ? " is degraded: " : " is not accepting orders: ",
                                      text_at(check, "/name"), ": ", reason));
-    if (text_at(check, "/code") == "no_answer")
+    if (text_at(check, "/code") == "unresponsive")
       absl::StrAppend(&sentences.back(), "; ", kIfItHangs);
   }
   return sentences;
@@ -48,7 +48,7 @@ std::vector<std::string> turned_away(const platform::Endpoints& endpoints,
     if (!answer.ok()) {
       const bool hangs = absl::IsDeadlineExceeded(answer.status());
       sentences.push_back(
-          absl::StrCat(who, " does not answer", hangs ? "; " : "", hangs ? kIfItHangs : ""));
+          absl::StrCat(who, " is not responding", hangs ? "; " : "", hangs ? kIfItHangs : ""));
       continue;
     }
     const auto readyz = json::parse(answer->body);

@@ -9,17 +9,18 @@
 
 namespace bookstore::cli {
 
+// Hint appended to a message about an unresponsive process.
 inline constexpr char kIfItHangs[] =
-    "one that hangs is not started again: './bookstore status' has its pid, and after kill -9 it "
-    "comes back";
+    "hung processes are not restarted automatically: find the pid with './bookstore status' and "
+    "kill -9 it to force a restart";
 
-// Why the orchestrators of a platform turn orders away now, or what they take them without, one
-// sentence for each reason, by what their /readyz says. Empty: they lack nothing. The executors may
-// be as well as can be meanwhile.
+// Queries /readyz of each orchestrator and returns one message per reason why it rejects orders or
+// is degraded. An empty result means that all are healthy. Used by `cluster status` and `cluster
+// why`, because orders can be rejected while the executor cluster is healthy.
 std::vector<std::string> turned_away(const platform::Endpoints& endpoints,
                                      const base::Clock& clock);
 
-// The same of one orchestrator that has answered.
+// As above, for the /readyz body of one orchestrator. `orchestrator` is its name in the messages.
 std::vector<std::string> turned_away(const std::string& orchestrator, const json::Value& readyz);
 
 }  // namespace bookstore::cli

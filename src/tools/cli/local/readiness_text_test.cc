@@ -11,34 +11,34 @@ namespace {
 using ::testing::ElementsAre;
 using ::testing::IsEmpty;
 
-TEST(TurnedAway, WhatOrdersCannotDoWithoutIsToldApartFromWhatTheyCan) {
+TEST(ReadinessIssues, DistinguishesRequiredFromOptionalChecks) {
   const auto readyz = json::parse(R"({"ready": false, "checks": [
       {"name": "process", "ready": true, "required": true},
       {"name": "executor", "ready": false, "required": true, "reason": "no order is sent there"},
       {"name": "fraud", "ready": false, "required": false, "reason": "it cannot be reached"}]})");
   ASSERT_TRUE(readyz.ok()) << readyz.status();
   EXPECT_THAT(turned_away("orchestrator 127.0.0.1:8080", *readyz),
-              ElementsAre("orchestrator 127.0.0.1:8080 takes no orders: executor: no order is "
+              ElementsAre("orchestrator 127.0.0.1:8080 is not accepting orders: executor: no order is "
                           "sent there",
                           "orchestrator 127.0.0.1:8080 is degraded: fraud: it cannot be reached"));
 }
 
-TEST(TurnedAway, AShopThatHasFailedOverTakesOrders) {
+TEST(ReadinessIssues, DatabaseWithOneServerIsOnlyDegraded) {
   const auto readyz = json::parse(R"({"checks": [{"name": "postgresql", "ready": false,
       "required": true, "code": "one_server", "reason": "in whatever words"}]})");
   EXPECT_THAT(turned_away("it", *readyz), ElementsAre(::testing::StartsWith("it is degraded")));
 }
 
-TEST(TurnedAway, WhoIsReadyHasNoReasonAndWhoTalksNonsenseIsNotReady) {
+TEST(ReadinessIssues, EmptyWhenReadyAndReportsInvalidResponse) {
   EXPECT_THAT(turned_away("it", *json::parse(R"({"ready": true, "checks": []})")), IsEmpty());
-  EXPECT_THAT(turned_away("it", json::Value()), ElementsAre("it does not say how it is"));
+  EXPECT_THAT(turned_away("it", json::Value()), ElementsAre("it returned an invalid /readyz response"));
 }
 
-// Nobody listens at port 1.
-TEST(TurnedAway, AnOrchestratorThatIsGoneTakesNoOrders) {
+// No process listens on port 1.
+TEST(ReadinessIssues, ReportsUnreachableOrchestrator) {
   const base::SystemClock clock;
   EXPECT_THAT(turned_away(platform::Endpoints{.http_port = 1}, clock),
-              ElementsAre("orchestrator 127.0.0.1:1 does not answer"));
+              ElementsAre("orchestrator 127.0.0.1:1 is not responding"));
 }
 
 }  // namespace

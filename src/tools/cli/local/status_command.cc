@@ -18,18 +18,18 @@ constexpr base::DurationMs kProbeMs = 1'000;
 struct Row {
   platform::ServiceView view;
   bool ready = false;
-  std::string why_not;   // when it runs and is not ready
-  std::string degraded;  // what it lacks, though it is ready
+  std::string why_not;  // set if the process is running but not ready
+  std::string degraded;  // failing checks of a ready process
   uint64_t memory_bytes = 0;
   std::string address;
 };
 
-// "postgresql: connection refused; executor: …" from what /readyz says of its checks.
+// Summarises the failing checks in a /readyz body: "postgresql: connection refused; executor: …".
 std::string failed_checks(const std::string& body) {
   const auto document = json::parse(body);
   const json::Object* object = document.ok() ? document->if_object() : nullptr;
   const json::Value* checks = object != nullptr ? object->if_contains("checks") : nullptr;
-  if (checks == nullptr || !checks->is_array()) return "it is not ready and does not say why";
+  if (checks == nullptr || !checks->is_array()) return "/readyz returned no list of checks";
   std::string failed;
   for (const json::Value& check : checks->get_array()) {
     const json::Object* entry = check.if_object();
@@ -51,7 +51,8 @@ void ask_readiness(uint16_t port, const base::Clock& clock, Row& row) {
   }
 }
 
-// A server that runs may still recover, or hang.
+// Runs a test query, because a running server may still be recovering or hung. Returns the error
+// message, or "" on success.
 std::string why_no_database(const std::string& url, const base::Clock& clock) {
   const base::Deadline deadline = base::Deadline::after(clock, kProbeMs);
   const auto connection = postgres::Connection::open(url, clock, deadline);
@@ -90,7 +91,7 @@ json::Object to_json(const Row& row) {
   return {{"name", row.view.name},
           {"state", platform::name_of(row.view.state)},
           {"ready", row.ready},
-          {"why_not_ready", row.why_not},
+          {"not_ready_reason", row.why_not},
           {"degraded", row.degraded},
           {"pid", row.view.pid},
           {"restarts", row.view.ends},
@@ -100,12 +101,11 @@ json::Object to_json(const Row& row) {
           {"address", row.address}};
 }
 
-// What `up` was told of pages and proxies.
+// Describes the allowed CORS origins and trusted proxies that were passed to `up`.
 std::string who_may_come(const platform::PlatformStatus& platform) {
   std::string pages = absl::StrJoin(platform.allowed_origins, ", ");
-  if (pages == "*") pages = "every site's";
-  if (pages == "none") pages = "no other site's";
-  std::string text = "pages that may order here: " + pages + " (--allow-origin)";
+  if (pages == "*") pages = "all";
+  std::string text = "allowed origins: " + pages + " (--allow-origin)";
   if (!platform.trusted_proxies.empty())
     text += "; trusted proxies: " + absl::StrJoin(platform.trusted_proxies, ", ");
   return text;
@@ -143,7 +143,7 @@ int status(const std::filesystem::path& path, bool as_json) {
   std::vector<Row> rows;
   for (const platform::ServiceView& view : platform->services)
     rows.push_back(look_at(view, *endpoints, clock));
-  // The supervisor and all below it.
+  // Includes the supervisor and all its descendants.
   const uint64_t memory_bytes = platform::proportional_memory(platform->supervisor);
   bool ready = true;
   for (const Row& row : rows) ready = ready && row.ready;
@@ -163,19 +163,19 @@ int status(const std::filesystem::path& path, bool as_json) {
   terminal::Console console(stdout);
   std::vector<std::vector<terminal::Cell>> cells;
   for (const Row& row : rows) cells.push_back(to_cells(row, clock.wall_ms()));
-  console.table({"service", "state", "pid", "since", "restarts", "memory", "address"}, cells);
+  console.table({"service", "state", "pid", "age", "restarts", "memory", "address"}, cells);
   for (const Row& row : rows) {
     if (!row.why_not.empty()) console.line(row.view.name + " is not ready: " + row.why_not);
     if (!row.degraded.empty()) console.line(row.view.name + " is degraded: " + row.degraded);
     if (row.view.ends > 0)
-      console.line(row.view.name + " last ended unasked: " + row.view.last_exit);
+      console.line(row.view.name + " last exited unexpectedly: " + row.view.last_exit);
   }
   console.line("failure policy: " + endpoints->failure_policy_file());
   console.line(who_may_come(*platform));
-  console.line("operators' console: " + endpoints->http_url() + "/console, with the token in " +
+  console.line("admin console: " + endpoints->http_url() + "/console, token file: " +
                endpoints->admin_token_file);
   console.line("supervisor " + std::to_string(platform->supervisor) + ", " +
-               terminal::format_bytes(memory_bytes) + " of memory in all (PSS)");
+               terminal::format_bytes(memory_bytes) + " total memory (PSS)");
   return ready ? 0 : 1;
 }
 

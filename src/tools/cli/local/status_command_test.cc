@@ -17,7 +17,7 @@
 namespace bookstore::cli {
 namespace {
 
-// A folder as a running supervisor keeps it, and nothing behind it.
+// Creates a locked state folder like that of a running supervisor, without any processes.
 class Status : public ::testing::Test {
  protected:
   Status() {
@@ -38,7 +38,7 @@ class Status : public ::testing::Test {
         platform::write_status_file(state_->status(), {.supervisor = getpid(), .services = {view}})
             .ok());
   }
-  // Its exit code, and its one service.
+  // Runs `status --json` and returns the exit code and the only service.
   std::pair<int, json::Value> ask() {
     ::testing::internal::CaptureStdout();
     const int exit_code = status(state_->path(), /*as_json=*/true);
@@ -51,34 +51,34 @@ class Status : public ::testing::Test {
   std::optional<platform::StateLock> lock_;
 };
 
-TEST_F(Status, OfAPlatformWhereSomethingIsDownIsNotZeroForProgramsEither) {
+TEST_F(Status, JsonModeExitsWithOneWhenServiceIsDown) {
   platform("host=/nowhere", {.name = "payment",
                              .state = platform::ServiceState::kWaiting,
                              .ends = 1,
-                             .last_exit = "gone"});
+                             .last_exit = "killed"});
   const auto [exit_code, payment] = ask();
   EXPECT_EQ(exit_code, 1);
   EXPECT_FALSE(payment.at("ready").as_bool());
-  EXPECT_EQ(text_at(payment, "/last_exit"), "gone");
+  EXPECT_EQ(text_at(payment, "/last_exit"), "killed");
 }
 
-TEST_F(Status, AServerThatRunsButLetsNobodyInIsNotReadyAndSaysWhy) {
+TEST_F(Status, DatabaseThatRefusesConnectionsIsNotReady) {
   platform("host=/nowhere",
            {.name = "postgres", .state = platform::ServiceState::kRunning, .pid = getpid()});
   const auto [exit_code, postgres] = ask();
   EXPECT_EQ(exit_code, 1);
   EXPECT_FALSE(postgres.at("ready").as_bool());
-  EXPECT_NE(text_at(postgres, "/why_not_ready").find("/nowhere"), std::string::npos);
+  EXPECT_NE(text_at(postgres, "/not_ready_reason").find("/nowhere"), std::string::npos);
 }
 
-TEST_F(Status, OfAServerThatAnswersIsZero) {
+TEST_F(Status, ReachableDatabaseExitsWithZero) {
   if (!postgres::TestDatabase::available()) GTEST_SKIP() << postgres::TestDatabase::kSkipReason;
   platform(postgres::TestDatabase::shared().conninfo(),
            {.name = "postgres", .state = platform::ServiceState::kRunning, .pid = getpid()});
   const auto [exit_code, postgres] = ask();
   EXPECT_EQ(exit_code, 0);
   EXPECT_TRUE(postgres.at("ready").as_bool());
-  EXPECT_EQ(text_at(postgres, "/why_not_ready"), "");
+  EXPECT_EQ(text_at(postgres, "/not_ready_reason"), "");
 }
 
 }  // namespace

@@ -15,7 +15,7 @@
 namespace bookstore::cli {
 namespace {
 
-// Longer than the graces of all groups of services and of the database together.
+// Exceeds the sum of the shutdown grace periods of all service groups and the database.
 constexpr int kDownMs = 90'000;
 constexpr base::DurationMs kAskOwnerMs = 1'000;
 
@@ -26,7 +26,7 @@ absl::StatusOr<std::optional<platform::Detached>> leave_terminal(bool detach,
   return std::optional<platform::Detached>(std::move(detached));
 }
 
-// Until somebody stops the platform, or the process that wanted it has ended.
+// Blocks until a stop signal arrives or the process `owner` (if not 0) exits.
 void wait_for_end(pid_t owner, platform::StopSignal& stop) {
   const platform::Fd process(owner == 0 ? -1 : static_cast<int>(syscall(SYS_pidfd_open, owner, 0)));
   while (!stop.wait_ms(kAskOwnerMs)) {
@@ -60,7 +60,7 @@ int up(platform::PlatformOptions options, bool detach) {
   if (detached->has_value()) {
     (*detached)->ready(platform::StateDir(options.state).logs() / "supervisor.log");
   } else {
-    console.line("Ctrl-C stops everything; here is what the services say:");
+    console.line("Press Ctrl-C to stop the platform. Service logs follow:");
     platform.show_logs();
   }
   wait_for_end(options.owner, stop);
@@ -75,13 +75,13 @@ int down(const std::filesystem::path& path) {
   const std::optional<pid_t> pid = platform::running_supervisor(state);
   terminal::Console console(stdout);
   if (!pid.has_value()) {
-    console.line("no platform runs in " + state.path().string());
+    console.line("no platform is running in " + state.path().string());
     return 0;
   }
-  // The lock of a folder that a container shares names a process by the container's numbers.
+  // If a container shares the folder, the lock holds a pid from the container's PID namespace.
   if (!platform::name_of_process(*pid).starts_with("bookstore"))
     return terminal::fail("the platform in " + state.path().string() +
-                          " runs where this shell does not see it: in another container?");
+                          " is not visible from this shell; it may be running in another container");
   const platform::Fd process(static_cast<int>(syscall(SYS_pidfd_open, *pid, 0)));
   if (kill(*pid, SIGTERM) != 0 && errno == EPERM)
     return terminal::fail("the platform belongs to another user (process " + std::to_string(*pid) +
@@ -89,7 +89,7 @@ int down(const std::filesystem::path& path) {
   pollfd event{process.get(), POLLIN, 0};
   if (process.open() && poll(&event, 1, kDownMs) == 0)
     return terminal::fail("process " + std::to_string(*pid) +
-                          " does not stop; look at './bookstore logs'");
+                          " did not stop in time; check './bookstore logs'");
   console.line("stopped");
   return 0;
 }

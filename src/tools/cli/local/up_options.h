@@ -8,7 +8,7 @@ class App;
 
 namespace bookstore::cli {
 
-// What the platform itself is told by `up`; `options` outlives the command.
+// Adds the platform options of `up` to `command`. `options` must outlive the command.
 void add_up_options(CLI::App& command, platform::PlatformOptions& options);
 
 }  // namespace bookstore::cli

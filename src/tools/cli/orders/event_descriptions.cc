@@ -13,83 +13,84 @@ struct Words {
   std::string_view text;
 };
 
-// Of log lines; {field} is what the line says there.
+// Templates for log events. {field} is replaced by the value of that field.
 constexpr auto kLogWords = std::to_array<Words>({
-    {"call_failed", "got no good answer from {peer} to {method}: {status}"},
-    {"server_overloaded", "turned {method} away, {queued} calls were waiting"},
-    {"provider_silent",
-     "does not know what the bank did about '{step}': {error}; it will ask again"},
-    {"provider_answered", "knows at last what the bank did about '{step}'"},
-    {"contradiction", "was asked to {ask} what it had ended otherwise: {reason}"},
-    {"order_needs_attention", "stopped, a person must decide: {reason}"},
-    {"operator_action", "did what {by} asked for: {action} ({reason}), {outcome}"},
-    {"policy_applied", "decided by the rule '{policy}', because of {why}"},
-    {"order_taken_over", "took the order over from a process that went silent (try {attempt})"},
-    {"submit_unknown", "does not know whether the executor has the order; it will ask"},
-    {"no_leader_found", "found no executor that takes orders, for {ms} ms"},
+    {"call_failed", "failed to call {method} on {peer}: {status}"},
+    {"server_overloaded", "shed a {method} call, {queued} calls were waiting"},
+    {"provider_timed_out",
+     "has no result from the provider for '{step}': {error}; will retry"},
+    {"provider_responded", "received the provider's result for '{step}'"},
+    {"protocol_violation", "reported a protocol violation: {method} conflicts with the recorded outcome: {reason}"},
+    {"order_needs_attention", "flagged the order for attention: {reason}"},
+    {"operator_action", "handled an operator action by {by}: {action} ({reason}), {outcome}"},
+    {"policy_applied", "applied the fallback '{policy}', because of {reason}"},
+    {"order_taken_over", "took over the order from an unresponsive process (attempt {attempt})"},
+    {"submit_unknown", "has no confirmation from the executor; will check"},
+    {"no_leader_found", "found no executor leader for {ms} ms"},
 });
 
-// Of states that hold for all orders of their time.
+// Templates for platform-wide events, which affect every order in flight at the time.
 constexpr auto kStateWords = std::to_array<Words>({
     {kSupervisorNote, "{note}"},
     {"peer_unreachable", "cannot reach {peer}"},
-    {"peer_back", "reaches {peer} again, after {down_ms} ms"},
-    {"breaker_opened", "spares {peer} for a while: {failures} of its last {calls} calls failed"},
-    {"breaker_closed", "asks {peer} again, after {open_ms} ms and {refused} calls not made"},
+    {"peer_recovered", "reconnected to {peer} after {down_ms} ms"},
+    {"breaker_opened", "opened the breaker for {peer}: {failures} of the last {calls} calls failed"},
+    {"breaker_closed", "closed the breaker for {peer} after {open_ms} ms and {rejected} blocked calls"},
     {"database_lost", "cannot reach the database: {error}"},
-    {"database_back", "reaches the database again, after {down_ms} ms"},
-    {"pool_exhausted", "waits for one of its {connections} database connections"},
-    {"participant_paused", "cannot reach {participant}: the orders that need it wait"},
-    {"participant_back", "asks {participant} again, after {paused_ms} ms"},
-    {"leading", "is ready to carry orders out"},
+    {"database_recovered", "reconnected to the database after {down_ms} ms"},
+    {"pool_exhausted", "is waiting for one of its {connections} database connections"},
+    {"participant_paused", "cannot reach {participant}: dependent orders are paused"},
+    {"participant_resumed", "resumed calls to {participant} after {paused_ms} ms"},
+    {"leadership_acquired", "is the leader and ready to execute orders"},
     {"leadership_ended", "is no longer the leader, after {led_ms} ms"},
-    {"executor_leader_changed", "follows another leading executor: {to}"},
-    {"disk_on_reserve", "takes no new orders, its disk is nearly full"},
-    {"disk_has_room", "takes new orders again, its disk has room"},
-    {"started", "was started"},
-    {"stopping", "was told to stop"},
+    {"executor_leader_changed", "switched to a new executor leader: {to}"},
+    {"disk_space_low", "stopped accepting orders: disk is nearly full"},
+    {"disk_space_recovered", "resumed accepting orders: disk space is available"},
+    {"started", "started"},
+    {"stopping", "is shutting down"},
 });
 
-// Of clock events, by "service event" or by the event alone. Empty: nothing for a person.
+// Descriptions of timeline events, keyed by "service event" or by the event alone. Events with an
+// empty description are omitted.
 constexpr auto kClockWords = std::to_array<Words>({
-    {"received", "took the order in, to have it checked"},
+    {"received", "received the order"},
     {"billing checked", "checked the billing address"},
     {"send CheckBilling reply", "checked the billing address"},
-    {"send CheckCard reply", "checked the card's number and date"},
-    {"scored", "judged the risk of fraud"},
-    {"send ScoreOrder reply", "judged the risk of fraud"},
-    {"send Tokenise reply", "asked the bank about the card"},
-    {"send Suggest reply", "found other books to suggest"},
-    {"submitting", "found the order good and handed it to the executor"},
-    {"in_review", "put the order aside: a person decides"},
-    {"rejected", "turned the order down; nothing was charged"},
-    {"orchestrator accepted", "told the shopper that the order is accepted"},
-    {"executor accepted", "has the order on disk: it will be carried out, whatever dies"},
-    {"executing", "began with it"},
-    {"inventory prepared", "set the books aside"},
-    {"inventory refused", "has not enough of the books"},
-    {"inventory committed", "took the books off the stock"},
-    {"inventory aborted", "put the books back"},
-    {"payment prepared", "had the bank set the money aside"},
-    {"payment refused", "was refused the money by the bank"},
-    {"payment committed", "had the bank transfer the money"},
-    {"payment capture_refused", "was refused the transfer by the bank"},
-    {"payment aborted", "gave the payment up: no money stays set aside"},
+    {"send CheckCard reply", "checked the card number and expiry date"},
+    {"scored", "scored the fraud risk"},
+    {"send ScoreOrder reply", "scored the fraud risk"},
+    {"send Tokenise reply", "tokenised the card at the provider"},
+    {"send Suggest reply", "computed book suggestions"},
+    {"submitting", "validated the order and submitted it to the executor"},
+    {"in_review", "held the order for manual review"},
+    {"rejected", "rejected the order; nothing was charged"},
+    {"orchestrator accepted", "confirmed the order to the shopper"},
+    {"executor accepted", "stored the order durably in the Raft log"},
+    {"executing", "started executing the order"},
+    {"inventory prepared", "reserved the books"},
+    {"inventory refused", "reported insufficient stock"},
+    {"inventory committed", "recorded the books as sold"},
+    {"inventory aborted", "released the reserved books"},
+    {"payment prepared", "authorised the payment"},
+    {"payment refused", "could not authorise the payment"},
+    {"payment committed", "captured the payment"},
+    {"payment capture_refused", "could not capture the payment"},
+    {"payment aborted", "aborted the payment; no authorisation remains"},
     {"preparing", ""},
     {"committing", ""},
     {"aborting", ""},
-    {"decide COMMIT", "decided: both have promised, so the order is carried out"},
-    {"decide ABORT", "decided: the order is given up"},
+    {"decide COMMIT", "decided to commit: both participants are prepared"},
+    {"decide ABORT", "decided to abort"},
     {"completed", "completed the order"},
-    {"failed", "ended the order as failed; nothing was charged"},
+    {"failed", "marked the order as failed; nothing was charged"},
     {"canceled", "canceled the order"},
-    {"needs_attention", "stopped: a person must decide"},
+    {"needs_attention", "flagged the order for attention"},
 });
 
-// What gRPC says when nobody answered. The rest of such a text is for programmers.
+// Short forms of gRPC's errors for an unreachable peer. The details after them are dropped.
 constexpr auto kErrorWords = std::to_array<Words>({
-    {"DEADLINE_EXCEEDED: Deadline Exceeded", "no answer in time"},
-    {"UNAVAILABLE: failed to connect to all addresses", "nobody listens there"},
+    {"DEADLINE_EXCEEDED: Deadline Exceeded", "timed out"},
+    {"UNAVAILABLE: failed to connect to all addresses", "cannot connect"},
 });
 
 template <size_t kSize>
@@ -127,7 +128,7 @@ std::string fill_in(std::string_view text, const LogLine& line) {
 
 std::string service_of(const std::string& host) {
   std::string service = host.substr(0, host.find_first_of(".#"));
-  // Others that are alone have no number.
+  // Other services have no instance number when there is only one instance.
   if (service == "executor-1" || service == "orchestrator-1") service.resize(service.size() - 2);
   return service;
 }
@@ -152,10 +153,10 @@ std::string words_of(const LogLine& line) {
   } else {
     text = spoken(line.event);
     for (const auto& [name, value] : line.fields()) {
-      if (name != "order_id" && name != "more") text += ", " + spoken(name) + " " + value;
+      if (name != "order_id" && name != "suppressed") text += ", " + spoken(name) + " " + value;
     }
   }
-  if (const std::string more = line.field("more"); !more.empty())
+  if (const std::string more = line.field("suppressed"); !more.empty())
     text += " (and " + more + " more like this)";
   std::ranges::replace(text, '\n', ' ');
   return text;
@@ -168,16 +169,16 @@ bool tells_of_trouble(const ClockEvent& event) {
 std::string words_of(const ClockEvent& event) {
   const std::string& text = event.text;
   if (const size_t failed = text.find(" failed"); failed != std::string::npos)
-    return "got no answer to " + text.substr(0, failed);
+    return "failed to call " + text.substr(0, failed);
   if (text.ends_with(" spared"))
-    return "did not ask for " + text.substr(0, text.size() - std::string_view(" spared").size()) +
-           ": who would answer is being spared";
+    return "skipped the call to " + text.substr(0, text.size() - std::string_view(" spared").size()) +
+           ": the circuit breaker is open";
   std::string service = service_of(event.host);
-  service = service.substr(0, service.find('-'));  // "orchestrator-2" does what others do
+  service = service.substr(0, service.find('-'));  // strips the instance number
   const Words* words = words_in(kClockWords, service + " " + text);
   if (words == nullptr) words = words_in(kClockWords, text);
   if (words != nullptr) return std::string(words->text);
-  // Calls beside those above are housekeeping.
+  // Omits all other calls, which are bookkeeping.
   const bool call = text.starts_with("send ") || text.starts_with("recv ");
   return call || text.ends_with(" reply without clock") ? "" : spoken(text);
 }

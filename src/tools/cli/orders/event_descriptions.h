@@ -8,23 +8,25 @@
 
 namespace bookstore::cli {
 
-// The process whose life or work a clock's host is: "executor-1.3" → "executor", "orchestrator-1#2"
-// → "orchestrator", "orchestrator-2" and "fraud-1" as they are.
+// Pure functions that turn log lines and timeline events into plain descriptions for `logs --why`.
+//
+// Returns the service name for a vector clock host: "executor-1.3" → "executor" and
+// "orchestrator-1#2" → "orchestrator". "orchestrator-2" and "fraud-1" are unchanged.
 std::string service_of(const std::string& host);
 
-// What an event means, for a person who has not read the code. Anything unknown is told by its own
-// name and fields, so a new event needs no entry.
+// Describes a log line for an operator. An unknown event is described by its name and fields, so a
+// new event needs no entry here.
 std::string words_of(const LogLine& line);
-// Empty: not worth telling a person.
+// Describes a timeline event. Returns "" for an event that is omitted from the trace.
 std::string words_of(const ClockEvent& event);
 
-// Somebody got no answer.
+// Returns true if the event is a call that failed or was blocked by a circuit breaker.
 bool tells_of_trouble(const ClockEvent& event);
-// An event that tells of the whole platform, not of one order.
+// Returns true if the log event concerns the whole platform rather than one order.
 bool is_state_of_platform(std::string_view event);
 
-// Returns the message templates of words_of() by log event name; "{name}" stands for a field.
-// Tests compare them with the log statements.
+// Returns the message templates of describe() by log event name; "{name}" stands for a field. Tests
+// compare them with the log statements.
 std::map<std::string, std::string> log_message_templates();
 
 }  // namespace bookstore::cli

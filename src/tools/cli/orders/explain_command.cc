@@ -18,11 +18,11 @@ namespace {
 
 constexpr base::DurationMs kWhyMs = 5'000;
 
-// What the running platform knows of the order.
+// The order's data as reported by the running platform.
 struct Known {
-  std::string refusal;  // why it tells nothing; empty: it does
+  std::string refusal;  // why the platform could not be queried; empty on success
   bool no_such_order = false;
-  json::Value order;  // null when it could not be read
+  json::Value order;  // null if it could not be read
   std::vector<ClockEvent> events;
 };
 
@@ -32,11 +32,11 @@ absl::StatusOr<std::vector<ClockEvent>> read_events(const AdminTarget& target,
   http::Client client(target.address.host, target.address.port, clock);
   const auto response = client.request("GET", "/v1/orders/" + order_id + "/timeline", {}, "",
                                        base::Deadline::after(clock, kWhyMs));
-  if (!response.ok()) return absl::UnavailableError("its orchestrator does not answer");
+  if (!response.ok()) return absl::UnavailableError("the orchestrator is not responding");
   if (response->status == 404) return absl::NotFoundError(order_id);
   const auto timeline = json::parse(response->body, {.bytes_max = response->body.size()});
   if (response->status != 200 || !timeline.ok())
-    return absl::UnavailableError("its orchestrator answers HTTP " +
+    return absl::UnavailableError("the orchestrator returned HTTP " +
                                   std::to_string(response->status));
   std::vector<ClockEvent> events;
   for (const json::Value& event : timeline->at("events").as_array())
@@ -44,7 +44,8 @@ absl::StatusOr<std::vector<ClockEvent>> read_events(const AdminTarget& target,
   return events;
 }
 
-// The row knows when the order came and when it ended; the clocks know the order of all else.
+// Timeline events have no timestamps. Copies the order's creation and last update times to the
+// corresponding events.
 void add_times(Known& known) {
   if (known.events.empty()) return;
   if (known.events.front().text == "received")
@@ -80,8 +81,8 @@ Known ask_platform(const std::filesystem::path& state, const std::string& order_
   return known;
 }
 
-// While the order was on its way: from when it came, or the first line that names it, until it had
-// ended, or the last.
+// Returns the period in which the order was in flight: from its creation or the first log line that
+// names it, to its end or the last such line.
 std::pair<std::string, std::string> its_time(const std::vector<LogLine>& lines,
                                              const json::Value& order) {
   std::string from = text_at(order, "/created_at");
@@ -89,7 +90,7 @@ std::pair<std::string, std::string> its_time(const std::vector<LogLine>& lines,
   const std::string state = text_at(order, "/status");
   const bool ended =
       state == "completed" || state == "failed" || state == "rejected" || state == "canceled";
-  if (!until.empty() && !ended) until = "9";  // it goes on
+  if (!until.empty() && !ended) until = "9";  // still in flight; "9" sorts after any timestamp
   for (const LogLine& line : lines) {
     if (line.field("order_id").empty()) continue;
     if (from.empty() || line.time < from) from = line.time;
@@ -98,10 +99,10 @@ std::pair<std::string, std::string> its_time(const std::vector<LogLine>& lines,
   return {from, until};
 }
 
-// What happened while the order was on its way.
+// The log lines and breaker overrides from the period in which the order was in flight.
 struct Meanwhile {
   std::vector<LogLine> lines;
-  std::vector<Hold> holds;  // also those that began before it came
+  std::vector<Hold> holds;  // includes those that began before the order was created
 };
 
 Meanwhile meanwhile_of(const json::Value& order, std::vector<LogLine> lines) {
@@ -115,20 +116,20 @@ Meanwhile meanwhile_of(const json::Value& order, std::vector<LogLine> lines) {
   return {std::move(lines), std::move(holds)};
 }
 
-// What a tired person reads first, and often alone.
+// Returns the summary that is printed above the trace. It must make sense on its own.
 std::vector<std::string> summary_of(const Known& known, const Meanwhile& meanwhile) {
   std::vector<std::string> sentences;
   if (!known.refusal.empty()) {
-    sentences.push_back("Only the logs can tell: " + known.refusal + ".");
+    sentences.push_back("Based on the logs only: " + known.refusal + ".");
   } else if (known.no_such_order) {
-    sentences.emplace_back("The platform has no such order; the logs name it.");
+    sentences.emplace_back("The order was not found on the platform, but appears in the logs.");
   } else if (known.order.is_object()) {
     sentences = order_sentences(known.order);
   }
   for (const Hold& hold : meanwhile.holds)
-    sentences.push_back("Switched off by a person meanwhile: " + to_text(hold) + " (UTC).");
+    sentences.push_back("Breaker forced open by an operator: " + to_text(hold) + " (UTC).");
   for (const std::string& away : who_was_away(meanwhile.lines))
-    sentences.push_back("Did not answer meanwhile: " + away + " (UTC).");
+    sentences.push_back("Unavailable during this order: " + away + " (UTC).");
   return sentences;
 }
 
@@ -141,8 +142,8 @@ void print_story_json(const std::string& order_id, const Known& known,
   json::Array told;
   for (const StoryLine& line : story) {
     told.push_back(json::Object{{"time", text_or_null(line.time)},
-                                {"who", line.who},
-                                {"what", line.text},
+                                {"service", line.who},
+                                {"event", line.text},
                                 {"warning", line.warning}});
   }
   json::Array sentences;
@@ -150,9 +151,9 @@ void print_story_json(const std::string& order_id, const Known& known,
   const json::Object object{{"order_id", order_id},
                             {"status", text_or_null(text_at(known.order, "/status"))},
                             {"reason", text_or_null(text_at(known.order, "/reason"))},
-                            {"from_logs_alone", known.events.empty()},
+                            {"from_logs_only", known.events.empty()},
                             {"summary", std::move(sentences)},
-                            {"story", std::move(told)}};
+                            {"trace", std::move(told)}};
   std::puts(json::write(object).c_str());
 }
 
@@ -168,7 +169,7 @@ void print_story(const std::vector<std::string>& summary, const std::vector<Stor
          {line.who},
          {line.text, line.warning ? terminal::Colour::kYellow : terminal::Colour::kPlain}});
   }
-  console.table({"UTC", "who", "what"}, rows);
+  console.table({"time (UTC)", "service", "event"}, rows);
 }
 
 }  // namespace
@@ -177,8 +178,8 @@ int logs_why(const std::filesystem::path& state, const std::string& order_id, bo
   if (!base::parse_order_id(order_id)) {
     terminal::fail(
         "'" + order_id +
-        "' is no order's whole number, which begins with ord_; './bookstore orders find' "
-        "knows it by its end, or by the customer's name");
+        "' is not a full order id (ord_…); search by id suffix or customer name with "
+        "'./bookstore orders find'");
     return kCtlUsage;
   }
   const base::SystemClock clock;
@@ -191,11 +192,11 @@ int logs_why(const std::filesystem::path& state, const std::string& order_id, bo
   });
   if (known.events.empty() && !known.order.is_object() && !named) {
     if (known.no_such_order) {
-      terminal::fail("there is no order " + order_id + " in " + state.string());
+      terminal::fail("order " + order_id + " not found in " + state.string());
       return kCtlNoSuchOrder;
     }
-    terminal::fail("no line of the logs names " + order_id +
-                   ", and the platform cannot tell: " + known.refusal);
+    terminal::fail("no log line mentions " + order_id +
+                   ", and the platform is unavailable: " + known.refusal);
     return kCtlUnreachable;
   }
   const Meanwhile meanwhile = meanwhile_of(known.order, std::move(lines));

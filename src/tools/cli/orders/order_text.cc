@@ -11,7 +11,7 @@
 namespace bookstore::cli {
 namespace {
 
-// The value at a JSON pointer; null where there is none.
+// Returns the value at a JSON pointer, or nullptr if it is missing or null.
 const json::Value* at(const json::Value& value, const char* pointer) {
   boost::system::error_code missing;
   const json::Value* found = value.find_pointer(pointer, missing);
@@ -30,7 +30,7 @@ std::string printable(std::string_view text) {
   return result;
 }
 
-// Texts as they are, lists with commas, anything else as JSON.
+// Formats strings without quotes, arrays as comma-separated lists and other values as JSON.
 std::string text_of(const json::Value* value) {
   if (value == nullptr) return "";
   if (value->is_string()) return printable(value->get_string());
@@ -41,7 +41,7 @@ std::string text_of(const json::Value* value) {
   return text;
 }
 
-// On one line, what is empty left out.
+// Formats an address on one line, omitting empty fields.
 std::string address_of(const json::Value* address) {
   std::string text;
   for (const char* line :
@@ -67,14 +67,15 @@ std::string number_of(const json::Value* number) {
   return text;
 }
 
-// Seconds are enough for people.
+// Truncates a timestamp to whole seconds.
 std::string time_of(const json::Value* time) {
   std::string text = text_of(time);
   if (const size_t dot = text.find('.'); dot != std::string::npos) text = text.substr(0, dot) + "Z";
   return text;
 }
 
-// "3 s later", of two members as "2026-12-20T06:36:02.080Z"; empty when one is missing.
+// Formats the difference of two timestamps such as "2026-12-20T06:36:02.080Z" as "3 s later".
+// Returns "" if either is missing.
 std::string later(const json::Value* from, const json::Value* until) {
   const auto moment = [](const json::Value* time) {
     auto at_ms = terminal::read_local_time(time_of(time));
@@ -88,25 +89,26 @@ std::string later(const json::Value* from, const json::Value* until) {
   return terminal::format_duration(*until_ms - *from_ms) + " later";
 }
 
-// What keeps the order, and what a person can do about it; empty: nothing.
+// Describes what the order is waiting for and what an operator can do. Returns "" if it is not
+// waiting.
 std::string waiting_sentence(const json::Value& order, const std::string& state) {
   const std::string id = text_of(at(order, "/id"));
   if (state == "in_review")
-    return "A person decides, until " + time_of(at(order, "/operator/review/decide_until")) +
+    return "Awaiting manual review until " + time_of(at(order, "/operator/review/decide_until")) +
            ": ./bookstore orders review " + id + " --approve (or --decline).";
   if (state == "needs_attention")
-    return "A person must act: ./bookstore orders show " + id + " says what is possible.";
+    return "Operator action required: ./bookstore orders show " + id + " lists the options.";
   const std::string waits_for = text_of(at(order, "/operator/executor/waits_for"));
   for (const std::string participant : {"inventory", "payment"}) {
     const json::Value* const paused =
         at(order, ("/operator/executor/" + participant + "_paused").c_str());
     if (paused != nullptr && *paused == true && (state == "accepted" || state == "executing"))
-      return "Orders wait for " + participant +
-             ", which does not answer or is switched off: ./bookstore cluster why says which.";
+      return "Orders are waiting for " + participant +
+             ", which is unavailable or has its breaker forced open; see ./bookstore cluster why.";
   }
   if (waits_for.empty()) return "";
-  return "It waits for: " + waits_for + ", since " +
-         time_of(at(order, "/operator/executor/since")) + "; it is asked again by itself.";
+  return "Waiting for " + waits_for + " since " +
+         time_of(at(order, "/operator/executor/since")) + "; retrying automatically.";
 }
 
 terminal::Colour colour_of(const std::string& state) {
@@ -125,14 +127,14 @@ std::string spoken(std::string code) {
 }
 
 std::vector<std::string> order_list_header() {
-  return {"order", "state", "since", "total", "customer", "fraud", "what to know"};
+  return {"order", "state", "since", "total", "customer", "fraud", "details"};
 }
 
 std::vector<terminal::Cell> order_list_row(const json::Value& listed) {
   const std::string state = text_of(at(listed, "/status"));
   const std::string until = time_of(at(listed, "/decide_until"));
   const std::string know =
-      state == "in_review" ? "decide until " + until : text_of(at(listed, "/reason"));
+      state == "in_review" ? "review by " + until : text_of(at(listed, "/reason"));
   return {{text_of(at(listed, "/id"))},
           {state, colour_of(state)},
           {time_of(at(listed, "/updated_at"))},
@@ -154,34 +156,34 @@ std::vector<std::vector<terminal::Cell>> order_rows(const json::Value& order) {
   add("reason", text_of(at(order, "/reason")));
   add("revision", text_of(at(order, "/version")));
   add("created", time_of(at(order, "/created_at")));
-  add("changed", time_of(at(order, "/updated_at")));
+  add("updated", time_of(at(order, "/updated_at")));
   add("total", money_of(at(order, "/totals/grand")));
   add("payment", text_of(at(order, "/payment/status")));
   add("card", text_of(at(order, "/payment/brand")) + " " + text_of(at(order, "/payment/last4")));
   add("shipping", text_of(at(order, "/shipping_class")));
   add("customer", text_of(at(order, "/operator/customer/name")) + " <" +
                       text_of(at(order, "/operator/customer/email")) + ">");
-  add("billed to", address_of(at(order, "/operator/billing_address")));
-  add("a gift for", address_of(at(order, "/operator/shipping_address")));
+  add("billing address", address_of(at(order, "/operator/billing_address")));
+  add("shipping address", address_of(at(order, "/operator/shipping_address")));
   add("fraud", text_of(at(order, "/operator/fraud/verdict")));
   add("fraud score", number_of(at(order, "/operator/fraud/score")));
   add("fraud reasons", text_of(at(order, "/operator/fraud/reasons")));
   add("policies", text_of(at(order, "/operator/policies")));
   add("degraded", text_of(at(order, "/degraded")));
-  add("because", text_of(at(order, "/operator/policy_reason")));
-  add("decide until",
+  add("policy reason", text_of(at(order, "/operator/policy_reason")));
+  add("review by",
       state == "in_review" ? time_of(at(order, "/operator/review/decide_until")) : "");
   add("decided by", text_of(at(order, "/operator/review/decided_by")));
   add("decided at", time_of(at(order, "/operator/review/decided_at")));
   add("note", text_of(at(order, "/operator/review/note")));
   add("attempt", text_of(at(order, "/operator/attempt")));
   add("executor", text_of(at(order, "/operator/executor/state")));
-  add("executor says", text_of(at(order, "/operator/executor/reason")));
+  add("executor reason", text_of(at(order, "/operator/executor/reason")));
   add("executor error", text_of(at(order, "/operator/executor/error")), terminal::Colour::kRed);
   add("decision", text_of(at(order, "/operator/executor/decision")));
-  add("waits for", text_of(at(order, "/operator/executor/waits_for")));
-  add("tries", text_of(at(order, "/operator/executor/tries")));
-  add("you may", text_of(at(order, "/operator/actions")), terminal::Colour::kCyan);
+  add("waiting for", text_of(at(order, "/operator/executor/waits_for")));
+  add("executor attempts", text_of(at(order, "/operator/executor/tries")));
+  add("actions", text_of(at(order, "/operator/actions")), terminal::Colour::kCyan);
   return rows;
 }
 
@@ -194,13 +196,13 @@ std::vector<std::string> order_sentences(const json::Value& order) {
   std::vector<std::string> sentences{text_of(at(order, "/id")) + verb + spoken(state) +
                                      (reason.empty() ? "" : ": " + reason) + "."};
   const std::string end = ended ? later(at(order, "/created_at"), at(order, "/updated_at")) : "";
-  sentences.push_back("It came at " + time_of(at(order, "/created_at")) +
+  sentences.push_back("Created at " + time_of(at(order, "/created_at")) +
                       (end.empty() ? "" : " and ended " + end) + ".");
   if (const std::string waiting = waiting_sentence(order, state); !waiting.empty())
     sentences.push_back(waiting);
   if (const std::string policies = text_of(at(order, "/operator/policies")); !policies.empty()) {
     const std::string why = text_of(at(order, "/operator/policy_reason"));
-    sentences.push_back("Decided by a rule for when a service is away: " + policies +
+    sentences.push_back("Fallback applied because a service was unavailable: " + policies +
                         (why.empty() ? "" : " (" + why + ")") + ".");
   }
   return sentences;

@@ -8,25 +8,26 @@
 
 namespace bookstore::cli {
 
-// What /admin says about orders, for people. Texts that came from shoppers are stripped of control
-// characters: none of them moves a terminal's cursor.
+// Pure functions that format the admin API's order JSON for `bookstorectl orders` and `logs --why`.
+// Control characters in the input are replaced, so shopper-supplied text cannot send terminal
+// escape sequences.
 
-// A code as people say it: "card_declined" → "card declined".
+// Replaces underscores with spaces: "card_declined" → "card declined".
 std::string spoken(std::string code);
 
 std::vector<std::string> order_list_header();
-// Of one member of "items".
+// Formats one element of "items" in the order list.
 std::vector<terminal::Cell> order_list_row(const json::Value& listed);
 
-// Two columns, what and how it stands; what is empty is left out.
+// Returns the order's details as (field, value) rows, omitting empty values.
 std::vector<std::vector<terminal::Cell>> order_rows(const json::Value& order);
 std::vector<std::string> order_lines_header();
 std::vector<std::vector<terminal::Cell>> order_lines(const json::Value& order);
 
-// How an order stands, why, and what it waits for: one sentence each.
+// Summarises the order's state, its reason and anything it is waiting for, one message per line.
 std::vector<std::string> order_sentences(const json::Value& order);
 
-// "The order is not in review (any more): … (not_in_review)".
+// Formats a problem response as "<title>: <detail> (<code>)".
 std::string problem_sentence(const json::Value& problem);
 
 }  // namespace bookstore::cli

@@ -18,24 +18,24 @@ json::Value parse(const char* text) {
 }
 
 std::string table(const std::vector<std::vector<terminal::Cell>>& rows) {
-  return terminal::format_table({"what", "how"}, rows, false);
+  return terminal::format_table({"field", "value"}, rows, false);
 }
 
-TEST(OrderText, AnOrderInReviewSaysUntilWhenAndWhatMayBeDone) {
+TEST(OrderText, OrderInReviewShowsDeadlineAndActions) {
   const std::string text = table(order_rows(parse(
       R"({"id":"ord_1","status":"in_review","version":2,"updated_at":"2026-01-02T03:04:05.678Z",)"
       R"("totals":{"grand":{"currency":"EUR","minor":10396}},)"
       R"("operator":{"fraud":{"verdict":"review","score":0.76,"reasons":["a","b"]},)"
       R"("review":{"decide_until":"2026-01-09T03:04:05Z","decided_by":null},)"
       R"("executor":null,"actions":["approve","decline"]}})")));
-  for (const char* line : {"103.96 EUR", "0.76", "a, b", "2026-01-02T03:04:05Z", "decide until",
+  for (const char* line : {"103.96 EUR", "0.76", "a, b", "2026-01-02T03:04:05Z", "review by",
                            "2026-01-09", "approve, decline"}) {
     EXPECT_THAT(text, HasSubstr(line));
   }
-  EXPECT_THAT(text, Not(HasSubstr("decided by"))) << "what is empty is left out";
+  EXPECT_THAT(text, Not(HasSubstr("decided by"))) << "empty values are omitted";
 }
 
-TEST(OrderText, AGiftSaysWhereItGoes) {
+TEST(OrderText, ShowsBillingAndShippingAddresses) {
   const std::string text = table(order_rows(parse(
       R"({"id":"ord_1","operator":{"billing_address":{"line1":"Quay 7","line2":"","city":"Tartu",)"
       R"("postal_code":"50090","country":"EE"},"shipping_address":{"name":"Rosa Lind",)"
@@ -44,7 +44,7 @@ TEST(OrderText, AGiftSaysWhereItGoes) {
   EXPECT_THAT(text, HasSubstr("Rosa Lind, Rua do Mar 3, 8000-100, Faro, PT"));
 }
 
-TEST(OrderText, AnAmountOfCentsHasItsZeros) {
+TEST(OrderText, SmallAmountIsZeroPadded) {
   const auto row =
       order_list_row(parse(R"({"id":"ord_1","status":"failed","reason":"out_of_stock",)"
                            R"("total":{"currency":"EUR","minor":5}})"));
@@ -59,33 +59,33 @@ TEST(OrderText, AmountHasTheDecimalsOfItsCurrency) {
   EXPECT_EQ(total(R"({"total":{"currency":"HUF","minor":499000}})"), "4990.00 HUF");
 }
 
-TEST(OrderText, WhatBecameOfAnOrderIsAFewSentences) {
+TEST(OrderText, SummaryDescribesStateDurationAndWait) {
   const auto sentences = [](const char* order) { return order_sentences(parse(order)); };
   EXPECT_THAT(sentences(R"({"id":"ord_1","status":"failed","reason":"card_declined",)"
                         R"("created_at":"2026-01-02T03:04:05.678Z",)"
                         R"("updated_at":"2026-01-02T03:04:17.700Z",)"
                         R"("operator":{"policies":["fraud_unavailable"]}})"),
               ElementsAre("ord_1 failed: card declined.",
-                          "It came at 2026-01-02T03:04:05Z and ended 12 s later.",
-                          "Decided by a rule for when a service is away: fraud_unavailable."));
+                          "Created at 2026-01-02T03:04:05Z and ended 12 s later.",
+                          "Fallback applied because a service was unavailable: fraud_unavailable."));
   EXPECT_THAT(sentences(R"({"id":"ord_1","status":"executing",)"
                         R"("created_at":"2026-01-02T03:04:05.678Z","operator":{"executor":)"
                         R"({"waits_for":"inventory prepare","since":"2026-01-02T03:04:06Z"}}})"),
-              ElementsAre("ord_1 is executing.", "It came at 2026-01-02T03:04:05Z.",
-                          "It waits for: inventory prepare, since 2026-01-02T03:04:06Z; it is "
-                          "asked again by itself."));
+              ElementsAre("ord_1 is executing.", "Created at 2026-01-02T03:04:05Z.",
+                          "Waiting for inventory prepare since 2026-01-02T03:04:06Z; retrying "
+                          "automatically."));
   EXPECT_THAT(sentences(R"({"id":"ord_1","status":"needs_attention","reason":"capture_refused"})"),
               Contains(HasSubstr("./bookstore orders show ord_1")));
 }
 
-// A shopper's name must not move an operator's cursor or colour a terminal.
-TEST(OrderText, ControlCharactersOfAShopperAreNotPrinted) {
+// A shopper's name must not be able to send escape sequences to an operator's terminal.
+TEST(OrderText, ReplacesControlCharacters) {
   const auto row = order_list_row(parse(
       "{\"status\":\"failed\",\"customer_name\":\"\\u001b[2JMallory\\n\\u007f\\u009b\\u00e9\"}"));
   EXPECT_EQ(row[4].text, "?[2JMallory???é");
 }
 
-TEST(OrderText, AProblemIsOneSentenceWithItsCode) {
+TEST(OrderText, ProblemMessageIncludesDetailAndCode) {
   EXPECT_EQ(problem_sentence(parse(R"({"title":"No","detail":"It is paid.","code":"x"})")),
             "No: It is paid. (x)");
   EXPECT_EQ(problem_sentence(parse(

@@ -8,14 +8,14 @@
 namespace bookstore::cli {
 namespace {
 
-// What the participants are asked when the bank has to take a step.
+// Returns the participant RPC that triggers this provider step.
 std::string ask_of_step(const std::string& step) {
   if (step == "authorise") return "Prepare";
   if (step == "capture") return "Commit";
   return step.empty() ? "" : "Abort";
 }
 
-// The call that a line is about, if it is about one.
+// Returns the RPC method that the line refers to, or "".
 std::string call_of(const LogLine& line) {
   if (line.event == "submit_unknown") return "Submit";
   return line.field("method") + line.field("ask") + ask_of_step(line.field("step"));
@@ -30,7 +30,8 @@ bool explains(const LogLine& line, const ClockEvent& event) {
          (event.text == "recv " + call || event.text.starts_with(call + " failed"));
 }
 
-// The log says better who did not answer, and how often.
+// Returns true if a log line reports this failed call. The line is preferred, because it names the
+// peer and the number of failures.
 bool told_by_log(const ClockEvent& event, const std::vector<LogLine>& lines) {
   return tells_of_trouble(event) &&
          std::any_of(lines.begin(), lines.end(), [&](const LogLine& line) {
@@ -43,11 +44,11 @@ void sort_by_time(std::vector<LogLine>& lines) {
                    [](const LogLine& a, const LogLine& b) { return a.time < b.time; });
 }
 
-// Behind which event each line stands; -1: before all.
+// Returns, for each line, the index of the event that it follows, or -1 if it precedes all events.
 std::vector<int> places(const std::vector<ClockEvent>& events, const std::vector<LogLine>& lines) {
   const int end = static_cast<int>(events.size());
   std::vector<int> result;
-  std::map<std::string, int> explained;  // the last event of a service that a line has explained
+  std::map<std::string, int> explained;  // per service, the last event matched to a line
   int last = -1;
   for (const LogLine& line : lines) {
     const auto before = explained.find(line.service);
@@ -59,10 +60,10 @@ std::vector<int> places(const std::vector<ClockEvent>& events, const std::vector
     } else if (!call_of(line).empty() && !line.field("order_id").empty() &&
                std::none_of(events.begin(), events.end(),
                             [&](const ClockEvent& event) { return explains(line, event); })) {
-      last =
-          end - 1;  // of a part whose history is written when it ends: newer than all that is told
+      // The call's events are stored only when it ends, so the line is newer than all events.
+      last = end - 1;
     }
-    // Never before an event that is known to be older.
+    // A line never precedes an event with an earlier timestamp.
     for (int known = last + 1; known < end; ++known) {
       const std::string& time = events[static_cast<size_t>(known)].time;
       if (!time.empty() && time <= line.time) last = known;
@@ -72,7 +73,7 @@ std::vector<int> places(const std::vector<ClockEvent>& events, const std::vector
   return result;
 }
 
-// What happens again and again is one line that counts.
+// Collects trace lines and collapses consecutive repetitions into one line with a count.
 class Story {
  public:
   void add(StoryLine line) {
@@ -97,13 +98,13 @@ class Story {
 
 struct Absence {
   std::string from, until;
-  bool over = false;  // by its last line
+  bool over = false;  // true if the last line reported recovery
 };
 
-// Empty: the line is about nobody's.
+// Returns the service whose availability the line concerns, or "".
 std::string whose_absence(const LogLine& line) {
   const bool note = line.event == kSupervisorNote;
-  if (line.event == "database_lost" || line.event == "database_back" ||
+  if (line.event == "database_lost" || line.event == "database_recovered" ||
       (note && line.service == "postgres"))
     return "the database";
   return note ? line.service : line.field("peer") + line.field("participant");
@@ -124,8 +125,8 @@ std::string time_of_day(const std::string& time) {
 bool concerns(const LogLine& line, std::string_view order_id) {
   const std::string named = line.field("order_id");
   if (!named.empty()) return named == order_id;
-  // Warnings that no order can be late for.
-  if (line.event == "statement_slow" || line.event == "cover_refused") return false;
+  // These warnings cannot delay an order.
+  if (line.event == "statement_slow" || line.event == "cover_download_failed") return false;
   return line.warning() || is_state_of_platform(line.event);
 }
 

@@ -12,34 +12,35 @@ using telemetry::kSupervisorNote;
 using telemetry::LogLine;
 using telemetry::parse_log_line;
 
-// Whether the line may be part of an order's story: it names the order, or names none and tells of
-// a state that all orders of that time were in ("the database is lost", and that it is back).
+// Returns true if the line may belong in the order's trace: it names this order, or it names no
+// order and is a warning or a platform-wide event such as a database outage or recovery.
 bool concerns(const LogLine& line, std::string_view order_id);
 
-// An event of an order's timeline; they come causally sorted.
+// An event of an order's timeline. The API returns the events in causal order.
 struct ClockEvent {
-  std::string host;  // "executor-1.3" is a life of the service "executor"
+  std::string host;  // vector clock host; "executor-1.3" is one incarnation of "executor"
   std::string text;
-  std::string time;  // where the order's row knows it; else empty
+  std::string time;  // set only if the order record has a timestamp for this event
 };
 
+// One row of the trace that `logs --why` prints.
 struct StoryLine {
-  std::string time;  // events have an order, and few of them a time
-  std::string who;   // the service
-  std::string text;  // a sentence without its subject
+  std::string time;  // empty for most timeline events
+  std::string who;  // name of the service
+  std::string text;  // description, with the service as its implied subject
   bool warning = false;
 };
 
-// The events in their order, in words. Log lines stay in the order of their times, each behind the
-// event that it explains, as far as that can be told.
+// Merges an order's timeline events and log lines into one trace. Events keep their causal order
+// and log lines their time order. Where possible, a line follows the event that it explains.
 std::vector<StoryLine> tell_story(const std::vector<ClockEvent>& events,
                                   std::vector<LogLine> lines);
 
-// "06:36:02" of the time of a line.
+// Returns the time of day, e.g. "06:36:02", of an RFC 3339 timestamp.
 std::string time_of_day(const std::string& time);
 
-// Who did not answer meanwhile, with each time that it was away: "inventory, from 06:36:02 to
-// 06:36:07".
+// Returns one message per service that was unavailable according to `lines`, listing each outage:
+// "inventory, from 06:36:02 to 06:36:07".
 std::vector<std::string> who_was_away(std::vector<LogLine> lines);
 
 }  // namespace bookstore::cli

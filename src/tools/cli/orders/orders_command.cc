@@ -31,19 +31,19 @@ void print_order(const CtlOptions& options, const json::Value& order) {
     return;
   }
   terminal::Console console(stdout);
-  console.table({"what", "how it stands"}, order_rows(order));
+  console.table({"field", "value"}, order_rows(order));
   console.line("");
   console.table(order_lines_header(), order_lines(order));
 }
 
 std::string what_follows(const std::string& action, const std::string& state) {
-  if (state == "submitting") return "; its submission goes on by itself";
+  if (state == "submitting") return "; submission continues automatically";
   if (action == "abort" && (state == "accepted" || state == "executing"))
-    return "; the abort is decided, and ends it once inventory and payment have been told";
+    return "; abort recorded; the order ends once inventory and payment have been notified";
   return "";
 }
 
-// What became of an action: the order as it is now, in a sentence.
+// Prints the order's state after an action, or the error. Returns the exit code.
 int print_done(const CtlOptions& options, const std::string& action,
                const absl::StatusOr<AdminReply>& reply) {
   if (!reply.ok()) return complain(reply.status());
@@ -58,7 +58,7 @@ int print_done(const CtlOptions& options, const std::string& action,
   return kCtlDone;
 }
 
-// One page; adds its items.
+// Fetches one page of orders.
 absl::StatusOr<AdminReply> read_page(AdminClient& client, const std::string& state, int limit,
                                      const std::string& cursor) {
   std::string path = "/orders?limit=" + std::to_string(limit);
@@ -69,7 +69,7 @@ absl::StatusOr<AdminReply> read_page(AdminClient& client, const std::string& sta
 
 struct Page {
   json::Array items;
-  std::string next;  // the state and cursor of the page after; empty: there is none
+  std::string next;  // "STATE --cursor ID" for the next page; empty on the last page
 };
 
 void print_page(const CtlOptions& options, const Page& page, std::string_view nothing) {
@@ -85,7 +85,7 @@ void print_page(const CtlOptions& options, const Page& page, std::string_view no
   std::vector<std::vector<terminal::Cell>> rows;
   for (const json::Value& item : page.items) rows.push_back(order_list_row(item));
   console.table(order_list_header(), rows);
-  if (!page.next.empty()) console.line("more: bookstorectl orders list " + page.next);
+  if (!page.next.empty()) console.line("next page: bookstorectl orders list " + page.next);
 }
 
 }  // namespace
@@ -107,8 +107,8 @@ int orders_list(const CtlOptions& options, const std::string& state, int limit,
     if (!next.empty()) page.next = each + " --cursor " + next;
   }
   print_page(options, page,
-             state.empty() ? "nothing waits for a person; 'orders list all' shows every order"
-                           : "no such orders");
+             state.empty() ? "no orders need attention or review; use 'orders list all' to list all orders"
+                           : "no orders found");
   return kCtlDone;
 }
 
@@ -120,9 +120,9 @@ int orders_find(const CtlOptions& options, const std::string& about, int limit) 
   if (!reply.ok()) return complain(reply.status());
   if (!reply->ok()) return complain_about(reply->body, reply->status);
   const json::Array& found = reply->body.at("items").as_array();
-  print_page(options, {.items = found}, "no such orders");
+  print_page(options, {.items = found}, "no orders found");
   const bool more = !text_at(reply->body, "/next_cursor").empty();
-  if (more && !options.as_json) std::puts("these are the newest; --limit shows more of them");
+  if (more && !options.as_json) std::puts("showing the newest matches; increase --limit to see more");
   return found.empty() ? kCtlNoSuchOrder : kCtlDone;
 }
 
@@ -136,7 +136,7 @@ int orders_show(const CtlOptions& options, const std::string& id) {
   return kCtlDone;
 }
 
-// A public route: no token is needed for it.
+// Uses a public route, so no token is sent.
 int orders_timeline(const CtlOptions& options, const std::string& id, const std::string& format) {
   const auto target = find_admin(options.admin, clock());
   if (!target.ok()) return complain(target.status());

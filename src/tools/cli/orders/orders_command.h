@@ -6,34 +6,37 @@
 
 namespace bookstore::cli {
 
-// bookstorectl orders …: each gives the exit code.
+// Exit codes of bookstorectl. The `orders` commands declared below return them.
 enum CtlExit : int {
   kCtlDone = 0,
-  kCtlRefused = 1,      // the platform says no, and why
-  kCtlUsage = 2,        // a wrong option
-  kCtlUnreachable = 3,  // nobody answers, or not now: try again
+  kCtlRefused = 1,  // the platform rejected the request
+  kCtlUsage = 2,  // invalid command line
+  kCtlUnreachable = 3,  // unreachable or temporarily unavailable; retry later
   kCtlNoSuchOrder = 4,
 };
 
+// Options shared by the commands that use the admin API.
 struct CtlOptions {
   AdminOptions admin;
   bool as_json = false;
-  std::string by;  // who acts: the log and the order say so
+  std::string by;  // operator name, recorded in the log and on the order
 };
 
-// `state` empty: what waits for a person; "all": everything, the newest first.
+// Lists one page of orders in `state`. An empty `state` selects needs_attention and in_review;
+// "all" selects every order, newest first.
 int orders_list(const CtlOptions& options, const std::string& state, int limit,
                 const std::string& cursor);
-// The newest orders of a customer, or those whose number ends so; see GET /admin/v1/orders.
+// Lists the newest orders that match a customer or an id suffix; see GET /admin/v1/orders.
 int orders_find(const CtlOptions& options, const std::string& about, int limit);
 int orders_show(const CtlOptions& options, const std::string& id);
-// What happened to it, everywhere: drawn as a space-time diagram, or (format "json", "shiviz") as
-// the platform answers.
+// Prints the order's events on all hosts. `format` is "diagram" for a space-time diagram, or "json"
+// or "shiviz" for the unmodified response.
 int orders_timeline(const CtlOptions& options, const std::string& id, const std::string& format);
-// "retry" or "abort".
+// Performs `action`, which is "retry" or "abort".
 int orders_act(const CtlOptions& options, const std::string& action, const std::string& id,
                const std::string& reason);
-// Decides about the order as it is shown at that moment.
+// Approves or declines the order. Reads it first and sends its ETag, so a concurrent change fails
+// the request.
 int orders_review(const CtlOptions& options, const std::string& id, bool approve,
                   const std::string& reason);
 

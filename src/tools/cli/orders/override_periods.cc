@@ -9,7 +9,7 @@ std::vector<Hold> holds_in(std::vector<LogLine> lines) {
   std::ranges::stable_sort(lines, {}, &LogLine::time);
   std::vector<Hold> holds;
   for (const LogLine& line : lines) {
-    const std::string peer = line.field("peer"), work = line.field("work");
+    const std::string peer = line.field("peer"), work = line.field("traffic_class");
     const auto held = std::ranges::find_if(holds, [&](const Hold& hold) {
       return hold.peer == peer && hold.work == work && hold.until.empty();
     });

@@ -7,24 +7,27 @@
 
 namespace bookstore::cli {
 
-// A time in which a person had forced a breaker open. Times are those of the log.
+// A period in which an operator had forced a breaker open, as shown by `logs --why`. Times are log
+// timestamps (RFC 3339).
 struct Hold {
   std::string peer, work;
   std::string from;
-  std::string until;  // empty: it still holds
+  std::string until;  // empty if the override is still active
 
   bool overlaps(const std::string& begin, const std::string& end) const {
     return from <= end && (until.empty() || begin <= until);
   }
 };
 
-// From the `breaker_set` lines of all processes, each of which tells the same a moment apart.
+// Extracts the periods from the log lines about overrides. Every process logs each change at a
+// slightly different time; these duplicates are merged.
 std::vector<Hold> holds_in(std::vector<LogLine> lines);
 
-// Without the lines that only follow from a hold: they would blame a service that is well.
+// Removes the lines that result from an override, which would make a healthy service appear
+// unavailable.
 std::vector<LogLine> without_echoes(std::vector<LogLine> lines, const std::vector<Hold>& holds);
 
-// "payment/execution, from 06:36:02 to 06:36:07", or "…, since 06:36:02".
+// Returns e.g. "payment/execution, from 06:36:02 to 06:36:07" or "…, since 06:36:02".
 std::string to_text(const Hold& hold);
 
 }  // namespace bookstore::cli

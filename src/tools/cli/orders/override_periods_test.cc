@@ -17,11 +17,11 @@ LogLine warning_at(int number, const std::string& service, const std::string& re
   return parse_log_line(service, "ts=" + second(number) + " level=warning event=" + rest).value();
 }
 
-const std::string kHeld = "breaker_set peer=payment work=execution mode=forced_open";
-const std::string kReleased = "breaker_set peer=payment work=execution mode=automatic";
+const std::string kHeld = "breaker_set peer=payment traffic_class=execution mode=forced_open";
+const std::string kReleased = "breaker_set peer=payment traffic_class=execution mode=automatic";
 const std::string kPaused = "participant_paused participant=payment";
 
-TEST(Holds, WhatEveryProcessTellsIsOneHold) {
+TEST(OverridePeriods, MergesLinesFromAllProcesses) {
   const auto holds =
       holds_in({warning_at(2, "executor", kHeld), warning_at(5, "executor", kReleased),
                 warning_at(8, "executor", kHeld), warning_at(1, "orchestrator", kHeld),
@@ -29,19 +29,19 @@ TEST(Holds, WhatEveryProcessTellsIsOneHold) {
   ASSERT_EQ(holds.size(), 2u);
   EXPECT_EQ(to_text(holds[0]), "payment/execution, from 03:00:01 to 03:00:04");
   EXPECT_EQ(to_text(holds[1]), "payment/execution, since 03:00:08");
-  EXPECT_TRUE(holds[0].overlaps(second(2), second(3))) << "it began before the order came";
+  EXPECT_TRUE(holds[0].overlaps(second(2), second(3))) << "the override began before the order was created";
   EXPECT_FALSE(holds[0].overlaps(second(5), second(9)));
   EXPECT_FALSE(holds[1].overlaps(second(5), second(7)));
 }
 
-TEST(Holds, WhoWasNotAskedIsNotSaidToHaveBeenSilent) {
+TEST(OverridePeriods, OverriddenServiceIsNotReportedAsUnavailable) {
   const std::vector lines = {
       warning_at(1, "orchestrator", "operator_action action=breaker peer=payment"),
       warning_at(1, "executor", kHeld), warning_at(2, "executor", kPaused)};
   EXPECT_THAT(who_was_away(without_echoes(lines, holds_in(lines))), IsEmpty());
 }
 
-TEST(Holds, WhoIsSilentAfterTheReleaseIsStillBlamed) {
+TEST(OverridePeriods, OutageAfterReleaseIsReported) {
   const std::vector lines = {warning_at(1, "executor", kHeld), warning_at(2, "executor", kReleased),
                              warning_at(3, "executor", kPaused)};
   EXPECT_THAT(who_was_away(without_echoes(lines, holds_in(lines))),

@@ -11,9 +11,9 @@ namespace {
 
 using causality::Event;
 
-constexpr size_t kColumn = 4;  // characters from one host's line to the next
+constexpr size_t kColumn = 4;  // column width in characters
 
-// Where each host's line is: in the order in which the hosts come into the order's life.
+// Returns the hosts in order of first appearance, which is the column order.
 std::vector<std::string> hosts_of(const std::vector<Event>& events) {
   std::vector<std::string> hosts;
   for (const Event& event : events) {
@@ -24,7 +24,8 @@ std::vector<std::string> hosts_of(const std::vector<Event>& events) {
   return hosts;
 }
 
-// The host whose event this one has just learned of, directly; none for a send or a local event.
+// Returns the host that sent the message which `event` receives, or nullopt for a send or a local
+// event. `before` is the previous event on the same host, or null.
 std::optional<std::string> sender_of(const Event& event, const Event* before,
                                      const std::vector<Event>& events) {
   const Event* newest = nullptr;
@@ -76,7 +77,7 @@ std::string row(size_t hosts, size_t at, std::optional<size_t> from, bool colour
 std::string draw_space_time(const std::vector<Event>& events, bool coloured) {
   const std::vector<std::string> hosts = hosts_of(events);
   std::string text;
-  // The names stand above their lines, one a row, so that long ones fit.
+  // Prints one host name per row, above its column, so that long names fit.
   for (size_t i = 0; i < hosts.size(); ++i) {
     for (size_t bar = 0; bar < i; ++bar) {
       text +=

@@ -7,8 +7,9 @@
 
 namespace bookstore::cli {
 
-// A space-time diagram for a terminal: a column a host, a row an event, time downwards; an arrow on
-// the row of a receive comes from the host whose message it was. `events` are causally sorted.
+// Draws the space-time diagram of `orders timeline`: one column per host, one row per event, and
+// time running downwards. A receive event has an arrow from the sending host. `events` must be in
+// causal order.
 std::string draw_space_time(const std::vector<causality::Event>& events, bool coloured);
 
 }  // namespace bookstore::cli

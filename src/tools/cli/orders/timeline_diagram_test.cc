@@ -7,7 +7,7 @@
 namespace bookstore::cli {
 namespace {
 
-TEST(SpaceTime, ACallAndItsAnswerAreTwoArrows) {
+TEST(TimelineDiagram, DrawsArrowsForRequestAndResponse) {
   causality::History door("orchestrator-1"), fraud("fraud");
   door.local("received");
   fraud.receive("recv Init", door.send("send Init"));
@@ -24,7 +24,7 @@ TEST(SpaceTime, ACallAndItsAnswerAreTwoArrows) {
             "●◀──┤  orchestrator-1: recv Init reply\n");
 }
 
-TEST(SpaceTime, AnArrowCrossesTheLinesBetween) {
+TEST(TimelineDiagram, ArrowCrossesIntermediateColumns) {
   causality::History a("a"), b("b"), c("c");
   const auto clock = a.send("send");
   b.local("step");

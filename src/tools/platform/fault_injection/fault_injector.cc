@@ -9,7 +9,7 @@
 namespace bookstore::platform {
 namespace {
 
-// A slow process: so long it stands still, so long it may work.
+// A slow process alternates between being paused and running for these durations.
 constexpr base::DurationMs kStandsMs = 200;
 constexpr base::DurationMs kWorksMs = 50;
 constexpr base::DurationMs kRestMs = 60'000;
@@ -20,7 +20,7 @@ constexpr std::pair<Fault, std::string_view> kNames[] = {{Fault::kKill, "kill"},
                                                          {Fault::kCutOff, "cut_off"},
                                                          {Fault::kSlow, "slow"}};
 
-// Everybody reaches the database by a socket in the file system, which is no network.
+// PostgreSQL cannot be partitioned, because services reach it through a Unix socket.
 std::vector<Fault> possible_for(const std::string& process) {
   if (process == kPostgres) return {Fault::kKill, Fault::kFreeze, Fault::kSlow};
   return {Fault::kKill, Fault::kFreeze, Fault::kCutOff, Fault::kSlow};
@@ -50,7 +50,7 @@ std::optional<Fault> fault_from_name(std::string_view name) {
 
 Playground::Playground(Supervisor& supervisor, PlayNetwork& network, const base::Clock& clock)
     : supervisor_(supervisor), network_(network), clock_(clock) {
-  task_.start({.thread_name = "playground"}, [this](std::stop_token) {
+  task_.start({.thread_name = "fault-injector"}, [this](std::stop_token) {
     const std::lock_guard lock(mutex_);
     return step(clock_.steady_ms());
   });
@@ -66,20 +66,20 @@ absl::Status Playground::do_to(const std::string& process, Fault fault, const Cu
   const auto service = std::find_if(services.begin(), services.end(),
                                     [&](const auto& each) { return each.name == process; });
   if (service == services.end())
-    return absl::NotFoundError(absl::StrCat("There is no process ", process, "."));
+    return absl::NotFoundError(absl::StrCat("Unknown process ", process, "."));
   const std::vector<Fault> possible = possible_for(process);
   if (std::find(possible.begin(), possible.end(), fault) == possible.end())
     return absl::FailedPreconditionError(
-        absl::StrCat(process, " is reached without a network: it cannot be cut off."));
+        absl::StrCat(process, " uses a Unix socket and cannot be cut off."));
   const std::lock_guard lock(mutex_);
   if (const auto broken = broken_.find(process); broken != broken_.end())
     return absl::FailedPreconditionError(
-        absl::StrCat(process, " is broken already (",
-                     base::absl_view(name_of(broken->second.fault)), "): mend it first."));
+        absl::StrCat(process, " already has an active fault (",
+                     base::absl_view(name_of(broken->second.fault)), "); heal it first."));
   const bool runs = fault == Fault::kKill     ? supervisor_.signal(process, SIGKILL)
                     : fault == Fault::kCutOff ? service->state == ServiceState::kRunning
                                               : supervisor_.signal(process, SIGSTOP);
-  if (!runs) return absl::FailedPreconditionError(absl::StrCat(process, " does not run now."));
+  if (!runs) return absl::FailedPreconditionError(absl::StrCat(process, " is not running."));
   if (fault == Fault::kKill) return absl::OkStatus();
   const base::SteadyMs now_ms = clock_.steady_ms();
   Broken& broken = broken_[process];
@@ -113,7 +113,7 @@ std::vector<Playground::View> Playground::processes() const {
   return views;
 }
 
-// What is due now; until when nothing is.
+// Ends expired faults and pauses or resumes slow processes. Returns the time until the next step.
 base::DurationMs Playground::step(base::SteadyMs now_ms) {
   base::DurationMs pause_ms = kRestMs;
   for (auto each = broken_.begin(); each != broken_.end();) {

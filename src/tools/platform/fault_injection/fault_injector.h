@@ -15,55 +15,60 @@
 
 namespace bookstore::platform {
 
-// What somebody may do to a process of a platform that was started for it (`up --play`).
+// A fault that can be injected into a process of a platform started with `up --play`.
 enum class Fault {
-  kKill,    // it ends at once, and is started again by the supervisor
-  kFreeze,  // it stands still, and goes on as if no time had passed
-  kCutOff,  // no other process reaches it, and it reaches none; the database is no other machine
-  kSlow,    // it stands still for 200 ms again and again
+  kKill,  // SIGKILL; the supervisor restarts the process
+  kFreeze,  // SIGSTOP until the fault is healed
+  kCutOff,  // network partition from the other services; the database stays reachable
+  kSlow,  // repeatedly paused for 200 ms
 };
-// How a process is cut off (kCutOff), unless from everybody and for good.
+// Parameters of a kCutOff fault. The default blocks all traffic to and from all services.
 struct Cut {
-  std::vector<std::string> others = {};               // from whom; empty: from everybody
-  bool hears = false;                                 // their words reach it all the same
-  bool speaks = false;                                // its words reach them
-  base::DurationMs delay_ms = PlayNetwork::kForEver;  // less: all arrives, so much later
+  std::vector<std::string> others = {};  // affected peers; empty: all
+  bool hears = false;  // traffic from the peers still arrives
+  bool speaks = false;  // traffic to the peers still arrives
+  // A smaller value delays the traffic instead of blocking it.
+  base::DurationMs delay_ms = PlayNetwork::kForEver;
 };
 std::string_view name_of(Fault fault);  // "kill", "freeze", "cut_off", "slow"
+// Returns the fault with this name, or nullopt if there is none.
 std::optional<Fault> fault_from_name(std::string_view name);
 
-// Breaks processes and mends them: what is broken is whole again after kFaultMs, when somebody asks
-// for it, and when this ends. Any thread.
+// Injects faults into supervised processes; used by the fault injection server and the chaos tests.
+// A fault ends after kFaultDurationMs, on heal(), or when the injector is destroyed. Thread-safe.
 class Playground {
  public:
   static constexpr base::DurationMs kFaultMs = 20'000;
 
-  // All outlive this.
+  // All arguments must outlive the injector.
   Playground(Supervisor& supervisor, PlayNetwork& network, const base::Clock& clock);
   ~Playground();
   Playground(const Playground&) = delete;
   Playground& operator=(const Playground&) = delete;
 
-  // NotFound: there is no such process. FailedPrecondition: it is broken already, or does not run;
-  // or nobody can do this to it. One sentence each.
+  // Injects `fault` into `process`; `partition` applies only to kCutOff. Returns NotFound for an
+  // unknown process, and FailedPrecondition if it already has a fault, is not running or does not
+  // support this fault. Error messages are suitable for display.
   absl::Status do_to(const std::string& process, Fault fault, const Cut& cut = {});
+  // Ends the active fault of `process`, if any.
   void mend(const std::string& process);
 
   struct View {
     ServiceView service;
     std::vector<Fault> possible;
-    std::optional<Fault> fault;    // that it has now
-    base::DurationMs left_ms = 0;  // until it ends by itself
+    std::optional<Fault> fault;  // the active fault, if any
+    base::DurationMs left_ms = 0;  // until the active fault expires
   };
+  // Returns every supervised process with its fault state.
   std::vector<View> processes() const;
 
  private:
   struct Broken {
     Fault fault;
     base::SteadyMs until_ms;
-    base::SteadyMs turn_ms = 0;  // kSlow: when it stops or goes on next
+    base::SteadyMs turn_ms = 0;  // kSlow: time of the next pause or resume
     bool stands_still = false;
-    std::vector<PlayNetwork::Way> held_up = {};  // kCutOff
+    std::vector<PlayNetwork::Way> held_up = {};  // kCutOff only
   };
 
   base::DurationMs step(base::SteadyMs now_ms);
@@ -72,7 +77,7 @@ class Playground {
   Supervisor& supervisor_;
   PlayNetwork& network_;
   const base::Clock& clock_;
-  mutable std::mutex mutex_;  // guards what follows but task_
+  mutable std::mutex mutex_;  // guards active_faults_
   std::map<std::string, Broken> broken_;
   base::PeriodicTask task_;
 };

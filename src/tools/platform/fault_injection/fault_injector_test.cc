@@ -18,7 +18,7 @@
 namespace bookstore::platform {
 namespace {
 
-// Answers everything that it hears with the same bytes, one connection after the other.
+// Echoes all received bytes. Serves one connection at a time.
 class EchoServer {
  public:
   explicit EchoServer(uint16_t port) : listener_(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)) {
@@ -65,7 +65,7 @@ Fd call_at(uint16_t port) {
   return caller;
 }
 
-// What comes back within `wait_ms`; 0: nothing.
+// Returns the next byte received within `wait_ms`, or 0 if none arrives.
 char heard(const Fd& caller, int wait_ms) {
   const timeval wait{wait_ms / 1000, (wait_ms % 1000) * 1000};
   setsockopt(caller.get(), SOL_SOCKET, SO_RCVTIMEO, &wait, sizeof wait);
@@ -93,13 +93,13 @@ class PlayNetworkTest : public testing::Test {
   }};
 };
 
-TEST_F(PlayNetworkTest, WhatIsSaidArrivesAndComesBack) {
+TEST_F(PlayNetworkTest, RelaysRequestAndResponse) {
   const Fd caller = call();
   ASSERT_EQ(write(caller.get(), "a", 1), 1);
   EXPECT_EQ(heard(caller, 10'000), 'a');
 }
 
-TEST_F(PlayNetworkTest, WhatIsHeldUpArrivesWhenTheWayIsFree) {
+TEST_F(PlayNetworkTest, BlockedDataArrivesAfterLinkIsRestored) {
   const Fd caller = call();
   const std::vector<PlayNetwork::Way> ways = {
       {"", "inventory"}, {"executor", ""}, {"inventory", "executor"}};
@@ -113,10 +113,10 @@ TEST_F(PlayNetworkTest, WhatIsHeldUpArrivesWhenTheWayIsFree) {
   network_.hold_up({"payment", "inventory"});
   network_.hold_up({"executor", "payment"});
   ASSERT_EQ(write(caller.get(), "c", 1), 1);
-  EXPECT_EQ(heard(caller, 10'000), 'c') << "the others go on";
+  EXPECT_EQ(heard(caller, 10'000), 'c') << "other links are unaffected";
 }
 
-TEST_F(PlayNetworkTest, OnASlowLinkAllArrivesLater) {
+TEST_F(PlayNetworkTest, DelayedLinkDeliversLate) {
   const Fd caller = call();
   network_.hold_up({"inventory", "executor"}, 200);
   ASSERT_EQ(write(caller.get(), "d", 1), 1);
@@ -124,13 +124,13 @@ TEST_F(PlayNetworkTest, OnASlowLinkAllArrivesLater) {
   EXPECT_EQ(heard(caller, 10'000), 'd');
 }
 
-// 0: its orderly end.
+// Returns the errno of the next read, or 0 if it succeeds or reaches end of file.
 int error_of(const Fd& caller) {
   char byte = 0;
   return read(caller.get(), &byte, 1) < 0 ? errno : 0;
 }
 
-TEST(SpoiltNetwork, WhatIsSaidIsChangedAndTheConnectionBreaksInTheMiddle) {
+TEST(FaultProxyRoutes, InterceptorModifiesDataAndResetsConnection) {
   base::SystemRandom random;
   const auto ports = *choose_free_ports({{"front", 0}, {"behind", 0}}, random);
   const EchoServer echo(ports.at("behind"));
@@ -150,7 +150,7 @@ TEST(SpoiltNetwork, WhatIsSaidIsChangedAndTheConnectionBreaksInTheMiddle) {
   EXPECT_EQ(error_of(caller), ECONNRESET);
 }
 
-TEST_F(PlayNetworkTest, WhoHangsUpLetsOthersCallAgain) {
+TEST_F(PlayNetworkTest, CloseConnectionsAffectsOneServiceAndAllowsReconnect) {
   const Fd first = call();
   ASSERT_EQ(write(first.get(), "a", 1), 1);
   EXPECT_EQ(heard(first, 10'000), 'a');
@@ -158,16 +158,16 @@ TEST_F(PlayNetworkTest, WhoHangsUpLetsOthersCallAgain) {
   ASSERT_EQ(write(first.get(), "b", 1), 1);
   EXPECT_EQ(heard(first, 10'000), 'b');
   network_.hang_up("inventory");
-  EXPECT_EQ(error_of(first), 0) << "its end";
+  EXPECT_EQ(error_of(first), 0) << "expected end of file";
   const Fd second = call();
   ASSERT_EQ(write(second.get(), "c", 1), 1);
   EXPECT_EQ(heard(second, 10'000), 'c');
 }
 
-// PostgreSQL is reached there.
-TEST(SpoiltNetwork, StandsBeforeASocketInTheFileSystem) {
+// PostgreSQL is reached through a Unix socket.
+TEST(FaultProxyRoutes, RelaysThroughUnixSockets) {
   const std::filesystem::path folder =
-      std::filesystem::temp_directory_path() / ("spoilt." + std::to_string(getpid()));
+      std::filesystem::temp_directory_path() / ("fault_proxy_test." + std::to_string(getpid()));
   std::filesystem::create_directories(folder);
   base::SystemRandom random;
   const auto ports = *choose_free_ports({{"front", 0}, {"behind", 0}}, random);
@@ -185,7 +185,7 @@ class PlaygroundTest : public testing::Test {
  protected:
   PlaygroundTest()
       : folder_(std::filesystem::temp_directory_path() /
-                ("playground_test." + std::to_string(getpid()))) {
+                ("fault_injector_test." + std::to_string(getpid()))) {
     std::filesystem::create_directories(folder_);
     for (const char* name : {"payment", "postgres"}) {
       supervisor_.start({.name = name, .child = {.argv = {"/usr/bin/tail", "-f", "/dev/null"}}});
@@ -196,7 +196,7 @@ class PlaygroundTest : public testing::Test {
 
   static bool runs(const ServiceView& view) { return view.state == ServiceState::kRunning; }
   base::Deadline soon() const { return base::Deadline::after(clock_, 20'000); }
-  // The letter of /proc/PID/stat: T stands still, S waits for something.
+  // Returns the state field of /proc/PID/stat: T is stopped, S is sleeping.
   char state_of(const std::string& process) const {
     std::ifstream file("/proc/" + std::to_string(supervisor_.service(process).pid) + "/stat");
     std::string number, name;
@@ -218,7 +218,7 @@ class PlaygroundTest : public testing::Test {
   PlayNetwork network_{[](uint16_t, uint16_t) { return std::string(); }};
 };
 
-TEST_F(PlaygroundTest, WhatIsFrozenGoesOnWhenItIsMendedOrWhenThePlayEnds) {
+TEST_F(PlaygroundTest, FrozenProcessResumesOnHealAndOnDestruction) {
   {
     Playground playground(supervisor_, network_, clock_);
     ASSERT_TRUE(playground.do_to("payment", Fault::kFreeze).ok());
@@ -234,7 +234,7 @@ TEST_F(PlaygroundTest, WhatIsFrozenGoesOnWhenItIsMendedOrWhenThePlayEnds) {
   EXPECT_TRUE(becomes("payment", 'S'));
 }
 
-TEST_F(PlaygroundTest, WhatIsSlowStandsStillAgainAndAgain) {
+TEST_F(PlaygroundTest, SlowProcessIsPausedRepeatedly) {
   Playground playground(supervisor_, network_, clock_);
   ASSERT_TRUE(playground.do_to("postgres", Fault::kSlow).ok());
   for (int times = 0; times < 2; ++times) {
@@ -243,7 +243,7 @@ TEST_F(PlaygroundTest, WhatIsSlowStandsStillAgainAndAgain) {
   }
 }
 
-TEST_F(PlaygroundTest, WhatIsKilledIsStartedAgain) {
+TEST_F(PlaygroundTest, KilledProcessIsRestarted) {
   Playground playground(supervisor_, network_, clock_);
   const pid_t first = supervisor_.service("payment").pid;
   ASSERT_TRUE(playground.do_to("payment", Fault::kKill).ok());
@@ -251,7 +251,7 @@ TEST_F(PlaygroundTest, WhatIsKilledIsStartedAgain) {
       "payment", [&](const ServiceView& view) { return runs(view) && view.pid != first; }, soon()));
 }
 
-TEST_F(PlaygroundTest, WhoIsCutOffFromOneSpeaksWithTheOthers) {
+TEST_F(PlaygroundTest, PartitionBlocksOnlyListedPeers) {
   base::SystemRandom random;
   const auto ports = *choose_free_ports({{"front", 0}, {"behind", 0}}, random);
   const EchoServer echo(ports.at("behind"));
@@ -272,9 +272,9 @@ TEST_F(PlaygroundTest, WhoIsCutOffFromOneSpeaksWithTheOthers) {
   EXPECT_EQ(heard(caller, 10'000), 'f');
 }
 
-TEST_F(PlaygroundTest, WhatCannotBeDoneIsSaid) {
+TEST_F(PlaygroundTest, RejectsUnknownProcessAndUnsupportedFault) {
   Playground playground(supervisor_, network_, clock_);
-  EXPECT_TRUE(absl::IsNotFound(playground.do_to("nobody", Fault::kKill)));
+  EXPECT_TRUE(absl::IsNotFound(playground.do_to("unknown", Fault::kKill)));
   EXPECT_TRUE(absl::IsFailedPrecondition(playground.do_to("postgres", Fault::kCutOff)));
 }
 

@@ -20,10 +20,10 @@
 namespace bookstore::platform {
 namespace {
 
-constexpr size_t kDirectionsMax = 2'000;  // a platform of eight orchestrators has some 400
+constexpr size_t kDirectionsMax = 2'000;  // a platform with eight orchestrators uses about 400
 constexpr int kBacklog = 128;
 
-// A place as the kernel wants it.
+// The sockaddr of a SocketEndpoint.
 struct SocketAddress {
   explicit SocketAddress(const PlayNetwork::Place& place) {
     if (place.file.empty()) {
@@ -74,7 +74,7 @@ bool write_all(int socket, const char* bytes, size_t size) {
 
 }  // namespace
 
-// One connection, held by its two directions.
+// A proxied connection, shared by the threads of its two directions.
 struct PlayNetwork::Line {
   Line(PlayNetwork& of, Fd caller_in, Fd service_in, std::string from_in, std::string to_in,
        uint64_t number_in)
@@ -91,14 +91,14 @@ struct PlayNetwork::Line {
   Line(const Line&) = delete;
   Line& operator=(const Line&) = delete;
 
-  // Both ends find it reset as soon as both directions have let go of it: closing a socket that
-  // does not linger is no orderly end.
+  // Makes both peers see a reset once both threads have released the connection: closing a socket
+  // with a linger time of zero sends RST.
   void reset() {
     is_reset = true;
     const linger at_once{.l_onoff = 1, .l_linger = 0};
     for (const int socket : {caller.get(), service.get()}) {
       setsockopt(socket, SOL_SOCKET, SO_LINGER, &at_once, sizeof at_once);
-      shutdown(socket, SHUT_RD);  // wakes who reads, and says nothing to the other end
+      shutdown(socket, SHUT_RD);  // wakes the reader without sending anything to the peer
     }
   }
 
@@ -112,13 +112,14 @@ struct PlayNetwork::Line {
 PlayNetwork::PlayNetwork(CallerOf caller_of, Meddler meddler)
     : caller_of_(std::move(caller_of)),
       meddler_(std::move(meddler)),
-      threads_("play-network", kDirectionsMax, 0) {}
+      threads_("fault-proxy", kDirectionsMax, 0) {}
 
 PlayNetwork::~PlayNetwork() {
   {
     const std::lock_guard lock(mutex_);
     stopping_ = true;
-    for (const auto& [socket, service] : sockets_) shutdown(socket, SHUT_RDWR);  // wakes all
+    // wakes all threads
+    for (const auto& [socket, service] : sockets_) shutdown(socket, SHUT_RDWR);
   }
   changed_.notify_all();
   threads_.stop();
@@ -132,14 +133,14 @@ absl::Status PlayNetwork::stand_before(const std::string& service, const Place& 
   setsockopt(listener->get(), SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
   if (bind(listener->get(), address.get(), address.size) != 0 ||
       listen(listener->get(), kBacklog) != 0) {
-    return absl::UnavailableError(absl::StrCat("cannot stand before ", service, " at ",
+    return absl::UnavailableError(absl::StrCat("cannot listen for ", service, " at ",
                                                words_of(place), ": ", strerror(errno)));
   }
   const bool taken = enter(listener->get(), "") && threads_.try_submit([=, this] {
     accept_all(service, listener->get(), place, behind);
     leave(listener->get());
   });
-  return taken ? absl::OkStatus() : absl::ResourceExhaustedError("no thread for " + service);
+  return taken ? absl::OkStatus() : absl::ResourceExhaustedError("no proxy thread is available for " + service);
 }
 
 void PlayNetwork::accept_all(const std::string& service, int listener, const Place& place,
@@ -147,12 +148,12 @@ void PlayNetwork::accept_all(const std::string& service, int listener, const Pla
   for (;;) {
     const auto caller = std::make_shared<Fd>(accept4(listener, nullptr, nullptr, SOCK_CLOEXEC));
     if (caller->open()) {
-      // Who it is takes long to find out on a busy machine; the next one does not wait for it.
+      // Resolving the caller is slow on a busy host, so it must not block the accept loop.
       const bool taken =
           threads_.try_submit([=, this] { connect(std::move(*caller), service, place, behind); });
       if (!taken) caller->close();
     } else if (errno != EINTR && errno != ECONNABORTED) {
-      return;  // shut by the destructor
+      return;  // the destructor shut the listener down
     }
   }
 }
@@ -164,7 +165,7 @@ void PlayNetwork::connect(Fd caller, const std::string& service, const Place& pl
   if (place.port != 0) getpeername(caller.get(), reinterpret_cast<sockaddr*>(&peer), &size);
   const SocketAddress address(behind);
   Fd behind_it = stream_socket(address);
-  // A service that is away refuses at once, and so do we: the caller's connection is closed.
+  // If the service is down, close the caller's connection immediately.
   if (::connect(behind_it.get(), address.get(), address.size) != 0) return;
   send_at_once(caller.get());
   send_at_once(behind_it.get());
@@ -177,8 +178,8 @@ void PlayNetwork::connect(Fd caller, const std::string& service, const Place& pl
   const auto line =
       std::make_shared<Line>(*this, std::move(caller), std::move(behind_it), from, service, number);
   if (!enter(line->caller.get(), service) || !enter(line->service.get(), service)) return;
-  if (threads_.try_submit([=, this] { carry(*line, /*answer=*/true); }))
-    carry(*line, /*answer=*/false);
+  if (threads_.try_submit([=, this] { carry(*line, /*is_response=*/true); }))
+    carry(*line, /*is_response=*/false);
 }
 
 void PlayNetwork::carry(Line& line, bool answer) {

@@ -34,7 +34,7 @@ absl::Status stand_between(PlayNetwork& network, const ServiceName& service,
                              choose_free_ports({{service.name, 0}}, random, promised));
   const auto listen = std::find(child.argv.begin(), child.argv.end(), "--listen");
   *std::next(listen) = "127.0.0.1:" + std::to_string(behind.at(service.name));
-  if (service.binary == "order_executor") {  // which tells the others of its group where it is
+  if (service.binary == "order_executor") {  // must advertise the proxy's address to its peers
     child.argv.insert(child.argv.end(), {"--address", endpoints.grpc_address(service.name)});
   }
   return network.stand_before(service.name, endpoints.grpc.at(service.name),

@@ -10,11 +10,14 @@
 
 namespace bookstore::platform {
 
-// The services of this supervisor, which outlives what is returned.
+// Connects a FaultProxy to supervised services; used by `up --play` and by fault tests.
+//
+// Returns a resolver that maps a connection to the service of `supervisor` that opened it.
+// `supervisor` must outlive the resolver.
 PlayNetwork::CallerOf callers_among(const Supervisor& supervisor);
 
-// Puts the network between a service and its callers: from its next start on, which is `child`'s,
-// it listens at a port that nobody knows, and whoever calls it at its own passes through there.
+// Puts `proxy` in front of `service`: changes `child` to listen on a newly chosen port, and makes
+// the proxy listen on the service's published port. Call it before starting `child`.
 absl::Status stand_between(PlayNetwork& network, const ServiceName& service,
                            const Endpoints& endpoints, base::Random& random, ChildSpec& child);
 

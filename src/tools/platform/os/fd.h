@@ -6,7 +6,7 @@
 
 namespace bookstore::platform {
 
-// Owns a file descriptor.
+// Owns a file descriptor and closes it on destruction. Move-only. Not thread-safe.
 class Fd {
  public:
   Fd() = default;

@@ -25,13 +25,13 @@ bool usable(uint16_t port, const std::set<uint16_t>& promised) {
          port_is_free(metrics);
 }
 
-// 0, or why not.
+// Returns 0 if the address can be listened on, otherwise errno.
 int try_to_listen(const sockaddr* address, socklen_t size) {
   const Fd listener(socket(address->sa_family, SOCK_STREAM | SOCK_CLOEXEC, 0));
   if (!listener.open()) return errno;
   const int yes = 1;
-  // As servers do: connections of a stopped server that linger do not make the port busy. Then only
-  // listening tells whether somebody else listens.
+  // Set SO_REUSEADDR as servers do, so that connections in TIME_WAIT do not make the port look
+  // busy. With it, only listen() reliably detects another listener.
   setsockopt(listener.get(), SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
   return bind(listener.get(), address, size) == 0 && listen(listener.get(), 1) == 0 ? 0 : errno;
 }
@@ -49,10 +49,10 @@ absl::Status check_port(uint16_t port) {
   ipv6.sin6_addr = in6addr_loopback;
   int error = try_to_listen(reinterpret_cast<const sockaddr*>(&ipv4), sizeof ipv4);
   if (error == 0) error = try_to_listen(reinterpret_cast<const sockaddr*>(&ipv6), sizeof ipv6);
-  // Of a machine without IPv6.
+  // The two errors occur on hosts without IPv6.
   if (error == 0 || error == EAFNOSUPPORT || error == EADDRNOTAVAIL) return absl::OkStatus();
   if (error == EACCES)
-    return absl::PermissionDeniedError("port " + std::to_string(port) + " is for root alone");
+    return absl::PermissionDeniedError("port " + std::to_string(port) + " requires root privileges");
   const std::string owner = listener_on(port);
   const std::string in_use = "port " + std::to_string(port) + " is in use by ";
   return owner.empty() ? absl::UnavailableError(in_use + "another program")

@@ -12,27 +12,32 @@
 
 namespace bookstore::platform {
 
+// Finds free loopback TCP ports for the platform's services. Ports are only probed, not held.
+//
+// A service's metrics port is its gRPC port plus this offset.
 inline constexpr uint16_t kMetricsPortOffset = 1000;
 
-// OK when a service could listen there on the loopback addresses; else one sentence why not, with
-// who does. Unavailable: nobody that we can see has it, so it may be a process that is ending.
+// Returns OK if a service could listen on `port` on both loopback addresses. Otherwise returns
+// PermissionDenied (privileged port), AlreadyExists (the message names the owning process) or
+// Unavailable (no visible owner, possibly a process that is exiting).
 absl::Status check_port(uint16_t port);
-// Waits for such a one: after a kill -9 the next start comes before the last process has gone.
+// Repeats check_port() while it returns Unavailable, until `deadline`. After kill -9, a restart can
+// begin before the old process has released its port.
 absl::Status wait_for_port(uint16_t port, const base::Clock& clock, base::Deadline deadline);
 bool port_is_free(uint16_t port);
 
-// service → gRPC port. The defaults when `wanted` all are free (and so are their metrics ports),
-// otherwise free ones for all of them, so that one platform's ports stay together. None is one of
-// `promised`: free still, but given to somebody.
+// Returns a gRPC port for each service: `wanted` if all those ports and their metrics ports are
+// free, otherwise new ports for all services, so that one platform never mixes the two. Avoids
+// `reserved`, the ports that are assigned but not yet bound.
 absl::StatusOr<std::map<std::string, uint16_t>> choose_ports(
     const std::map<std::string, uint16_t>& wanted, base::Random& random,
     const std::set<uint16_t>& promised = {});
-// Free ports, each with its metrics port, below the range from which the kernel takes the ports of
-// outgoing connections.
+// Returns a random free port, with a free metrics port, for each key of `names`. All are below the
+// kernel's ephemeral port range. Returns ResourceExhausted if none are found.
 absl::StatusOr<std::map<std::string, uint16_t>> choose_free_ports(
     const std::map<std::string, uint16_t>& names, base::Random& random,
     const std::set<uint16_t>& promised = {});
-// The first of `count` free ports that follow each other, from the same range.
+// Returns the first of `count` consecutive free ports from the same range.
 absl::StatusOr<uint16_t> choose_free_row(int count, base::Random& random);
 
 }  // namespace bookstore::platform

@@ -14,7 +14,7 @@
 namespace bookstore::platform {
 namespace {
 
-// A listener on a port that the kernel chose.
+// A listener on a kernel-assigned port.
 struct Listener {
   Listener() : fd(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)) {
     sockaddr_in address{};
@@ -30,14 +30,14 @@ struct Listener {
   uint16_t port = 0;
 };
 
-TEST(Ports, APortIsTakenWhileSomebodyListensAndFreeAfterwards) {
+TEST(Ports, PortIsInUseOnlyWhileListenerExists) {
   uint16_t port = 0;
   {
     const Listener listener;
     port = listener.port;
     const absl::Status status = check_port(port);
     EXPECT_EQ(status.code(), absl::StatusCode::kAlreadyExists);
-    // It is this test that listens.
+    // The listener is this process.
     EXPECT_NE(status.message().find("(process " + std::to_string(getpid()) + ")"),
               absl::string_view::npos)
         << status;
@@ -45,9 +45,9 @@ TEST(Ports, APortIsTakenWhileSomebodyListensAndFreeAfterwards) {
   EXPECT_TRUE(port_is_free(port));
 }
 
-// Like the port of a process that was killed and has not gone yet, a socket that is on its way from
-// one process to another belongs to nobody.
-TEST(Ports, APortThatNobodyHasAnyMoreIsWaitedFor) {
+// A socket in transit over a Unix socket has no owning process, like the socket of a killed process
+// that is still exiting.
+TEST(Ports, WaitsForPortWithoutVisibleOwner) {
   const base::SystemClock clock;
   int pair[2];
   ASSERT_EQ(socketpair(AF_UNIX, SOCK_STREAM, 0, pair), 0);
@@ -81,7 +81,7 @@ TEST(Ports, APortThatNobodyHasAnyMoreIsWaitedFor) {
   ends.join();
 }
 
-TEST(Ports, WhoHasItOnIpv6AloneHasIt) {
+TEST(Ports, Ipv6OnlyListenerMakesPortBusy) {
   const Fd fd(socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0));
   sockaddr_in6 address{};
   address.sin6_family = AF_INET6;
@@ -94,7 +94,7 @@ TEST(Ports, WhoHasItOnIpv6AloneHasIt) {
   EXPECT_FALSE(port_is_free(ntohs(address.sin6_port)));
 }
 
-TEST(Ports, OneTakenDefaultMovesThemAllAndEveryPortHasItsMetricsPort) {
+TEST(Ports, OneBusyDefaultReassignsAllPortsWithDistinctMetricsPorts) {
   const Listener listener;
   base::SeededRandom random(7);
   const auto chosen = choose_ports({{"inventory", listener.port}, {"payment", 1}}, random);
@@ -109,7 +109,7 @@ TEST(Ports, OneTakenDefaultMovesThemAllAndEveryPortHasItsMetricsPort) {
   EXPECT_EQ(ports.size(), 4u);
 }
 
-TEST(Ports, APortThatIsPromisedToSomebodyElseIsNotGivenAway) {
+TEST(Ports, ReservedPortIsNotChosen) {
   base::SeededRandom random(7);
   const auto first = choose_free_ports({{"inventory", 0}}, random);
   ASSERT_TRUE(first.ok());

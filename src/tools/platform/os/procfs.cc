@@ -22,8 +22,8 @@ fs::path proc(pid_t pid) {
   return fs::path("/proc") / std::to_string(pid);
 }
 
-// The numbers of /proc/PID/stat from the fourth field on; the second, the name in parentheses, may
-// hold anything.
+// Returns the numeric fields of /proc/PID/stat, starting at the fourth. The second field, the name
+// in parentheses, may contain any character.
 std::vector<uint64_t> numbers_of(pid_t pid) {
   std::string text;
   std::getline(std::ifstream(proc(pid) / "stat"), text);
@@ -41,7 +41,7 @@ std::optional<pid_t> parent_of(pid_t pid) {
   return static_cast<pid_t>(numbers[0]);
 }
 
-// utime, stime and the same of children that were waited for: fields 14 to 17.
+// Sums utime, stime, cutime and cstime (fields 14 to 17).
 uint64_t own_cpu_ms(pid_t pid) {
   const std::vector<uint64_t> numbers = numbers_of(pid);
   if (numbers.size() < 14) return 0;
@@ -60,20 +60,21 @@ uint64_t own_memory(pid_t pid) {
   return 0;
 }
 
-// A line of the kernel's table of TCP sockets.
+// A row of /proc/net/tcp.
 struct TcpSocket {
   uint16_t local_port = 0, remote_port = 0;
   bool listens = false;
-  std::string link;  // as those of /proc/PID/fd: "socket:[4711]"
+  std::string link;  // link target in /proc/PID/fd, such as "socket:[4711]"
 };
 
-// "0100007F:1C21" has its port in hex at the end.
+// Parses the hexadecimal port of an address such as "0100007F:1C21".
 uint16_t port_in(const std::string& address) {
   const std::string text = address.substr(std::min(address.rfind(':') + 1, address.size()));
   return static_cast<uint16_t>(std::strtoul(text.c_str(), nullptr, 16));
 }
 
-// The addresses are the second and third column, the state the fourth, the number the tenth.
+// Returns the link targets of the matching TCP sockets. Columns 2 and 3 are the addresses, column 4
+// is the state and column 10 is the inode.
 template <class Wanted>
 std::set<std::string> tcp_sockets(const Wanted& wanted) {
   constexpr char kListening[] = "0A";

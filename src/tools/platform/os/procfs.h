@@ -9,31 +9,34 @@
 
 namespace bookstore::platform {
 
+// Reads process and socket information from Linux's /proc. All functions are thread-safe.
+//
+// Returns the IDs of all visible processes.
 std::vector<pid_t> all_processes();
 
-// Each is empty for a process that is gone, or that we may not look at.
-std::string name_of_process(pid_t pid);            // "postgres", 15 characters at most
-std::vector<std::string> arguments_of(pid_t pid);  // as it was started, or as it calls itself since
-std::filesystem::path folder_of(pid_t pid);        // where it works
+// These return an empty value if the process has exited or access is denied.
+std::string name_of_process(pid_t pid);  // such as "postgres"; at most 15 characters
+std::vector<std::string> arguments_of(pid_t pid);  // command line, or the title it has set
+std::filesystem::path folder_of(pid_t pid);
 
-// Who listens on this TCP port of the machine: "nginx (process 77)". Empty when nobody does, or
-// nobody whose process we may look at.
+// Describes the process that listens on TCP `port`, such as "nginx (process 77)". Returns "" if
+// there is none or it is not visible.
 std::string listener_on(uint16_t port);
 
-// Which of these processes has the TCP connection from local port `from` to port `to`; -1: none.
+// Returns the candidate that owns the TCP connection from local port `from` to port `to`, or -1.
 pid_t who_connects(uint16_t from, uint16_t to, const std::vector<pid_t>& among);
 
-// A process and all that it has started, itself first.
+// Returns `pid` followed by all of its descendants.
 std::vector<pid_t> with_descendants(pid_t pid);
 
-// The memory that is to be blamed on a process and all its descendants: each shared page counts
-// by its share (PSS). 0 for what we may not look at.
+// Returns the proportional set size (PSS) of a process and its descendants, in bytes. Inaccessible
+// processes count as 0.
 uint64_t proportional_memory(pid_t pid);
 
-// The CPU time of a process, its descendants and those of them that have ended.
+// Returns the CPU time of a process and its descendants, including those already reaped.
 uint64_t cpu_time_ms(pid_t pid);
 
-// Of this process alone.
+// Return the CPU time and PSS of the calling process, without descendants.
 uint64_t own_cpu_time_ms();
 uint64_t own_memory_bytes();
 

@@ -24,8 +24,8 @@ namespace fs = std::filesystem;
 constexpr char kRole[] = "bookstore";
 constexpr char kDatabase[] = "bookstore";
 constexpr char kVectorWanted[] = "0.8.6";
-// Backends notice within moments that their postmaster is gone; one that is deep in a long query
-// after this time is killed, which is safe once no postmaster is left.
+// Backends exit soon after their postmaster dies. One that is still in a long query after this time
+// is killed, which is safe when there is no postmaster.
 constexpr base::DurationMs kOrphanGraceMs = 10'000;
 
 constexpr postgres::Statement kRoleExists{"SELECT 1 FROM pg_roles WHERE rolname = $1"};
@@ -39,7 +39,8 @@ std::string socket_root() {
   return geteuid() == 0 ? "/run" : "/tmp";
 }
 
-// True once nothing of an earlier server is left but its files, which are cleared then.
+// Returns a predicate that is true once no process of a previous server remains. It then removes
+// the stale lock files.
 std::function<bool()> wait_for_remains(const PostgresRemains& remains, const base::Clock& clock) {
   const auto since_ms = std::make_shared<base::SteadyMs>(0);
   return [remains, &clock, since_ms] {
@@ -60,7 +61,7 @@ std::function<bool()> wait_for_remains(const PostgresRemains& remains, const bas
 absl::Status own_folder(const fs::path& path, const std::optional<User>& user) {
   const uid_t owner = user.has_value() ? user->uid : geteuid();
   if (mkdir(path.c_str(), 0700) != 0 && errno != EEXIST)
-    return absl::PermissionDeniedError("cannot make " + path.string() + ": " +
+    return absl::PermissionDeniedError("cannot create " + path.string() + ": " +
                                        std::strerror(errno));
   struct stat status {};
   if (lstat(path.c_str(), &status) != 0 || !S_ISDIR(status.st_mode))
@@ -70,7 +71,7 @@ absl::Status own_folder(const fs::path& path, const std::optional<User>& user) {
     status.st_uid = owner;
   if (status.st_uid != owner || (status.st_mode & 077) != 0)
     return absl::PermissionDeniedError(path.string() +
-                                       " belongs to somebody else or is open to others; remove it");
+                                       " is owned by or accessible to another user; remove it");
   return absl::OkStatus();
 }
 
@@ -91,7 +92,7 @@ absl::Status judge_vector(const std::string& version) {
   const std::string floor = accepted != nullptr && *accepted != '\0' ? accepted : kVectorWanted;
   if (!older_version(version, floor)) return absl::OkStatus();
   return absl::FailedPreconditionError("pgvector " + version + " is too old, " + kVectorWanted +
-                                       " or later is needed; to go on all the same: "
+                                       " or later is required; to continue anyway, pass "
                                        "--accept-pgvector " +
                                        version);
 }
@@ -136,19 +137,20 @@ absl::Status PrivatePostgres::choose_data_folder(const StateDir& state) {
   std::error_code error;
   fs::path home = link;
   if (fs::is_symlink(link, error)) {
-    // An empty shop in the place of a folder that is not mounted would look like a lost one.
+    // Fail on a dangling link: an empty database in place of an unmounted folder would look like
+    // data loss.
     home = fs::canonical(link, error);
     if (error)
       return absl::FailedPreconditionError(
-          "the database's folder " + fs::read_symlink(link, error).string() + ", to which " +
-          link.string() + " leads, is gone; bring it back, or begin anew without " + link.string());
+          "the database folder " + fs::read_symlink(link, error).string() + " (the target of " +
+          link.string() + ") is missing; restore it, or remove " + link.string() + " to start with an empty database");
   } else if (user_.has_value() && !reachable_by(*user_, state.path())) {
     home = fs::path("/var/lib/bookstore") / state.short_name();
     if (fs::exists(home / "data", error))
       return absl::FailedPreconditionError(
           home.string() +
-          " holds the database of a state folder that was removed, and its key with " +
-          "it; 'rm -r " + home.string() + "' begins anew, a copy of both folders goes on");
+          " holds the database of a state folder that was removed together with its key; " +
+          "restore both folders from a backup, or run 'rm -r " + home.string() + "' to start with an empty database");
     fs::create_directories(home.parent_path(), error);
     BOOKSTORE_RETURN_IF_ERROR(own_folder(home, user_));
     fs::create_directory_symlink(home, link, error);
@@ -156,7 +158,7 @@ absl::Status PrivatePostgres::choose_data_folder(const StateDir& state) {
       return absl::PermissionDeniedError("cannot link " + link.string() + " to " + home.string());
   }
   if (home != link)
-    remark_ = "the database lies in " + home.string() + ", where the user postgres can reach it";
+    remark_ = "the database is stored in " + home.string() + " so that the user postgres can access it";
   BOOKSTORE_RETURN_IF_ERROR(own_folder(home, user_));
   data_ = home / "data";
   return absl::OkStatus();
@@ -166,13 +168,14 @@ ChildSpec PrivatePostgres::program(const std::string& name,
                                    std::vector<std::string> arguments) const {
   ChildSpec spec{.argv = {(bin_ / name).string()}, .user = user_, .directory = "/"};
   spec.argv.insert(spec.argv.end(), arguments.begin(), arguments.end());
-  // libpq's and the server's own variables could send it elsewhere.
+  // These variables could redirect libpq or the server to another database.
   for (const char* variable : {"PGDATA", "PGHOST", "PGPORT", "PGOPTIONS", "PGUSER", "PGDATABASE"})
     if (std::getenv(variable) != nullptr) unsetenv(variable);
   return spec;
 }
 
-// Into a folder of another name first: an initdb that was cut short leaves no half a cluster.
+// Runs initdb in a temporary folder and renames it, so that an interruption leaves no partial
+// cluster.
 absl::Status PrivatePostgres::init_cluster() const {
   const fs::path part = data_.parent_path() / "data.part";
   std::error_code ignored;
@@ -197,7 +200,7 @@ absl::Status PrivatePostgres::init_cluster() const {
   return absl::OkStatus();
 }
 
-// A Unix socket with peer authentication, no TCP port: only the user that runs the platform may in.
+// Allows only peer authentication on the Unix socket, for the user that runs the platform.
 absl::Status PrivatePostgres::write_access_rules(const fs::path& cluster) const {
   std::string people = current_user().name;
   BOOKSTORE_RETURN_IF_ERROR(
@@ -208,7 +211,7 @@ absl::Status PrivatePostgres::write_access_rules(const fs::path& cluster) const 
   if (!user_.has_value()) return absl::OkStatus();
   for (const char* name : {"pg_hba.conf", "pg_ident.conf"})
     if (lchown((cluster / name).c_str(), user_->uid, user_->gid) != 0)
-      return absl::PermissionDeniedError("cannot give " + (cluster / name).string() +
+      return absl::PermissionDeniedError("cannot change the owner of " + (cluster / name).string() +
                                          " to postgres");
   return absl::OkStatus();
 }
@@ -221,21 +224,22 @@ ServiceSpec PrivatePostgres::service(const base::Clock& clock) const {
            "listen_addresses=", "unix_socket_directories=" + socket_.string(),
            "unix_socket_permissions=0700", "fsync=" + durable, "full_page_writes=" + durable,
            "synchronous_commit=" + durable, "max_connections=200",
-           // Holds the vectors' index of 100,000 books (112 MB) and what is read beside it. A small
-           // shop never touches most of it, and what nobody touches is no memory.
+           // Large enough for the vector index of 100,000 books (112 MB) and the other working
+           // data. Pages that a small shop never touches use no memory.
            "shared_buffers=512MB", "work_mem=4MB", "maintenance_work_mem=32MB",
            "max_wal_size=512MB", "jit=off", "max_parallel_workers_per_gather=0",
            "max_parallel_maintenance_workers=0", "log_checkpoints=off",
-           // At its own pace a vacuum takes a whole processor from the shoppers for a second.
+           // With the default delay, a vacuum takes a whole CPU away from requests for about a
+           // second.
            "autovacuum_vacuum_cost_delay=10ms",
-           // Details of an error quote the row, and a row may hold what no log may.
+           // Error details quote the row, which may contain data that must not be logged.
            "log_error_verbosity=terse", "log_line_prefix=%q%u: ", "cluster_name=bookstore"}) {
     arguments.push_back("-c");
     arguments.push_back(setting);
   }
   spec.child = program("postgres", arguments);
   spec.child.waits_its_turn = true;
-  // SIGINT is a fast shutdown: sessions are ended, everything is written.
+  // SIGINT requests a fast shutdown, which ends sessions and flushes all data.
   spec.child.death_signal = SIGINT;
   spec.stop_signal = SIGINT;
   spec.stop_grace_ms = 20'000;
@@ -244,7 +248,7 @@ ServiceSpec PrivatePostgres::service(const base::Clock& clock) const {
   return spec;
 }
 
-// PostgreSQL writes its process and "ready" into this file for those who wait, as pg_ctl does.
+// Reads the process ID and the "ready" status from postmaster.pid, as pg_ctl does.
 bool PrivatePostgres::accepts(pid_t postmaster) const {
   const auto text = base::read_file(data_ / "postmaster.pid");
   return text.ok() && text->starts_with(std::to_string(postmaster) + "\n") &&
@@ -257,12 +261,12 @@ PostgresRemains PrivatePostgres::remains() const {
 
 absl::Status PrivatePostgres::check_alone() const {
   const auto text = base::read_file(data_ / "postmaster.pid");
-  // One that our own predecessor has left says "stopping", and ends.
+  // A server left by the previous run has the status "stopping" and exits by itself.
   if (!text.ok() || text->find("\nready") == std::string::npos) return absl::OkStatus();
   const std::optional<pid_t> other = remains().server();
   if (!other.has_value()) return absl::OkStatus();
   const std::string pid = std::to_string(*other);
-  return absl::FailedPreconditionError("a PostgreSQL that is not this platform's runs on " +
+  return absl::FailedPreconditionError("another PostgreSQL server is running on " +
                                        data_.string() + " (process " + pid + "); 'kill -INT " +
                                        pid + "' stops it cleanly");
 }
@@ -293,13 +297,13 @@ absl::Status provide_vector_extension(const std::string& conninfo, const base::C
   if (before.empty()) {
     BOOKSTORE_RETURN_IF_ERROR(base::annotate(
         server->run("CREATE EXTENSION vector", deadline),
-        "the database needs pgvector: install it on its server, and as a superuser say "
+        "the database needs pgvector: install it on the server, then as a superuser run "
         "CREATE EXTENSION vector in this database"));
   }
   BOOKSTORE_ASSIGN_OR_RETURN(const auto available, server->query(kVectorAvailable, {}, deadline));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto version, server->query(kVectorVersion, {}, deadline));
   std::string have = version[0].text("extversion");
-  // A newer library was installed since: the extension's own part follows it.
+  // If a newer library has been installed, update the extension's SQL objects to match.
   if (!available.empty() && older_version(have, available[0].text("version"))) {
     BOOKSTORE_RETURN_IF_ERROR(server->run("ALTER EXTENSION vector UPDATE", deadline));
     have = available[0].text("version");
@@ -317,9 +321,9 @@ absl::Status check_standby(const std::string& conninfo, const base::Clock& clock
   if (trouble.none()) return absl::OkStatus();
   std::string reason = trouble.reason;
   if (several) {
-    reason += ". To start without a standby name " + connection->server() +
-              " alone in --database, and both again when there is one. Of the servers that answer "
-              "it has the newest history; if a silent one was promoted since, the orders are there";
+    reason += ". To start without a standby, pass only " + connection->server() +
+              " in --database, and list both again once there is a standby. It has the newest timeline of the "
+              "reachable servers; if an unreachable server was promoted since, the latest orders are on that server";
   }
   return absl::FailedPreconditionError(reason);
 }

@@ -15,34 +15,36 @@
 namespace bookstore::platform {
 
 struct PrivatePostgresOptions {
-  // false only where the data is thrown away: a test run's database.
+  // If false, disables fsync. Only for disposable databases, such as those of tests.
   bool durable = true;
 };
 
-// A PostgreSQL of a platform's own: socket only, never run as root. The data lies in the state
-// folder; where its user cannot reach that (a clone in root's home), in a folder of its own under
-// /var/lib/bookstore with a link to it in the state folder.
+// The PostgreSQL server that a platform runs itself unless --database gives a URL. It listens only
+// on a Unix socket and never runs as root. Its data is in the state folder; if the user postgres
+// cannot access that folder (for example a clone in root's home), the data is under
+// /var/lib/bookstore and the state folder holds a symlink to it.
 class PrivatePostgres {
  public:
-  // Makes the database cluster if it is not there yet. Nothing runs afterwards.
+  // Selects the server version and folders and runs initdb if needed. Does not start the server.
   static absl::StatusOr<PrivatePostgres> prepare(const StateDir& state,
                                                  const PrivatePostgresOptions& options);
 
+  // Returns the supervisor's spec for the server. `clock` must outlive it.
   ServiceSpec service(const base::Clock& clock) const;
-  // The running postmaster takes connections.
+  // Returns true if the server with this process ID is ready for connections.
   bool accepts(pid_t postmaster) const;
-  // FAILED_PRECONDITION names a server that somebody else has started on our data. It is left
-  // alone.
+  // Returns FailedPrecondition, with the process ID, if another server is running on this data
+  // folder. That server is not stopped.
   absl::Status check_alone() const;
-  // For libpq. Roles: `postgres` (may do everything) and `bookstore` (owns its own database).
+  // Returns a libpq URL. The roles are `postgres` (superuser) and `bookstore` (owns its database).
   std::string url(const std::string& role, const std::string& database) const;
-  // Makes the role, the database and the vector extension where they are missing.
+  // Creates the role, the database and the vector extension if they are missing.
   absl::Status provision(const base::Clock& clock, base::Deadline deadline) const;
-  // Takes away what lies outside the state folder: the socket's folder.
+  // Removes the socket folder, which is outside the state folder.
   void remove_socket_folder() const;
 
   const std::filesystem::path& data() const { return data_; }
-  // Not empty when the data could not lie in the state folder: one sentence for the user.
+  // Returns a notice for the user if the data is outside the state folder, otherwise "".
   const std::string& remark() const { return remark_; }
 
  private:
@@ -53,24 +55,26 @@ class PrivatePostgres {
   ChildSpec program(const std::string& name, std::vector<std::string> arguments) const;
 
   PrivatePostgresOptions options_;
-  std::filesystem::path bin_;  // of the server's programs
-  std::optional<User> user_;   // set when we are root
+  std::filesystem::path bin_;  // folder of the server binaries
+  std::optional<User> user_;  // set only when running as root
   std::filesystem::path data_;
-  std::filesystem::path socket_;  // folder
+  std::filesystem::path socket_;  // folder of the Unix socket
   std::string remark_;
 };
 
-// Makes the vector extension in this database, or updates it to the library that is installed.
-// FAILED_PRECONDITION when it is too old and BOOKSTORE_ACCEPT_PGVECTOR does not say otherwise.
+// Creates the vector extension in this database, or updates it to the installed library version.
+// Returns FailedPrecondition if that version is too old, unless BOOKSTORE_ACCEPT_PGVECTOR allows
+// it.
 absl::Status provide_vector_extension(const std::string& conninfo, const base::Clock& clock,
                                       base::Deadline deadline);
 
-// FAILED_PRECONDITION when `conninfo` names several servers and no synchronous standby confirms
-// what is sold, or when commits wait for one that is missing: no service would become ready.
+// Returns FailedPrecondition if `conninfo` lists several servers but no synchronous standby
+// confirms commits, or if commits would block on a missing standby. No service could become ready
+// in either case.
 absl::Status check_standby(const std::string& conninfo, const base::Clock& clock,
                            base::Deadline deadline);
 
-// "0.8.0" is older than "0.8.6": compares the numbers between the dots.
+// Returns true if version `a` is older than `b`, comparing dot-separated numbers.
 bool older_version(std::string_view a, std::string_view b);
 
 }  // namespace bookstore::platform

@@ -1,4 +1,4 @@
-// A real server, and what a power cut leaves of it.
+// Tests EmbeddedPostgres with a real server, including the stale files left by a power failure.
 #include "platform/postgres/embedded_postgres.h"
 
 #include <gmock/gmock.h>
@@ -21,7 +21,7 @@ namespace {
 namespace fs = std::filesystem;
 using ::testing::HasSubstr;
 
-// A socket file that nobody listens on any more.
+// Creates a socket file that has no listener.
 void leave_socket(const fs::path& path) {
   const Fd fd(socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
   sockaddr_un address{};
@@ -50,8 +50,8 @@ class PrivatePostgresTest : public ::testing::Test {
     return wait_for_postgres(*database_, supervisor, logs_, stop_, clock_,
                              base::Deadline::after(clock_, 60'000));
   }
-  // Somebody else's process, of the user that the server runs as: only of such a one PostgreSQL
-  // believes that it may be a server.
+  // Starts an unrelated process as the server's user. PostgreSQL treats a lock file as live only if
+  // the process in it belongs to that user.
   Child stranger() const {
     ChildSpec spec{.argv = {"/usr/bin/tail", "-f", "/dev/null"}, .directory = "/"};
     if (geteuid() == 0) spec.user = *find_user("postgres");
@@ -61,7 +61,8 @@ class PrivatePostgresTest : public ::testing::Test {
   static StateDir made_folder() {
     StateDir state(fs::temp_directory_path() / ("pg_test." + std::to_string(getpid())));
     EXPECT_TRUE(state.create().ok());
-    fs::permissions(state.path(), fs::perms(0755));  // the server's user must get through
+    // the server's user must be able to traverse it
+    fs::permissions(state.path(), fs::perms(0755));
     return state;
   }
 
@@ -74,11 +75,11 @@ class PrivatePostgresTest : public ::testing::Test {
   fs::path socket_;
 };
 
-TEST_F(PrivatePostgresTest, AfterAPowerCutItStartsThoughItsLockFilesNameALivingStranger) {
+TEST_F(PrivatePostgresTest, StartsWhenStaleLockFilesNameUnrelatedLiveProcess) {
   {
     Supervisor supervisor(logs_, clock_, random_);
     ASSERT_TRUE(start(supervisor).ok());
-    // The supervisor's end kills what still runs.
+    // The supervisor's destructor kills the server.
   }
   const Child other = stranger();
   const std::string pid = std::to_string(other.pid);
@@ -92,12 +93,12 @@ TEST_F(PrivatePostgresTest, AfterAPowerCutItStartsThoughItsLockFilesNameALivingS
   Supervisor supervisor(logs_, clock_, random_);
   const absl::Status started = start(supervisor);
   EXPECT_TRUE(started.ok()) << base::describe(started);
-  EXPECT_EQ(kill(other.pid, 0), 0);  // and the stranger lives
+  EXPECT_EQ(kill(other.pid, 0), 0);  // the unrelated process was not killed
   kill(other.pid, SIGKILL);
   supervisor.stop({"postgres"});
 }
 
-TEST_F(PrivatePostgresTest, AServerThatSomebodyElseStartedIsNamedAndLeftAlone) {
+TEST_F(PrivatePostgresTest, ReportsOtherRunningServerAndLeavesItRunning) {
   Supervisor theirs(logs_, clock_, random_);
   ASSERT_TRUE(start(theirs).ok());
   const pid_t server = theirs.service("postgres").pid;
@@ -107,7 +108,7 @@ TEST_F(PrivatePostgresTest, AServerThatSomebodyElseStartedIsNamedAndLeftAlone) {
   const absl::Status refused = start(ours);
   EXPECT_EQ(refused.code(), absl::StatusCode::kFailedPrecondition);
   EXPECT_THAT(base::str(refused.message()), HasSubstr("(process " + std::to_string(server) + ")"));
-  EXPECT_TRUE(database_->accepts(server));  // its lock file is still there
+  EXPECT_TRUE(database_->accepts(server));  // its lock file still exists
   theirs.stop({"postgres"});
 }
 

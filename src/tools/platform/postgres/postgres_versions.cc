@@ -15,14 +15,14 @@ namespace fs = std::filesystem;
 
 constexpr char kInstalledIn[] = "/usr/lib/postgresql";
 
-// 0 when the text does not begin with a number.
+// Returns 0 if the text does not start with a number.
 int leading_number(std::string_view text) {
   int number = 0;
   std::from_chars(text.data(), text.data() + text.size(), number);
   return number;
 }
 
-// "postgres (PostgreSQL) 15.20 (Debian 15.20-0+deb12u1)".
+// Parses output such as "postgres (PostgreSQL) 15.20 (Debian 15.20-0+deb12u1)".
 absl::StatusOr<int> version_of_programs(const fs::path& bin) {
   BOOKSTORE_ASSIGN_OR_RETURN(const Finished said,
                              run_to_end({.argv = {(bin / "postgres").string(), "--version"}}));
@@ -31,7 +31,7 @@ absl::StatusOr<int> version_of_programs(const fs::path& bin) {
                           ? 0
                           : leading_number(std::string_view(said.output).substr(name_end + 2));
   if (version > 0) return version;
-  return absl::NotFoundError(bin.string() + " (BOOKSTORE_POSTGRES_BIN) has no PostgreSQL");
+  return absl::NotFoundError(bin.string() + " (BOOKSTORE_POSTGRES_BIN) does not contain a PostgreSQL server");
 }
 
 }  // namespace
@@ -67,12 +67,12 @@ absl::StatusOr<fs::path> choose_postgres(const PostgresVersions& installed, cons
     have += (have.empty() ? "" : ", ") + std::to_string(version);
   const std::string package = "postgresql-" + std::to_string(needed);
   return absl::FailedPreconditionError(
-      "the database in " + data.string() + " was made by PostgreSQL " + std::to_string(needed) +
-      ", which alone can open it; installed is " + have + ". Install it with 'apt-get install " +
+      "the database in " + data.string() + " was created by PostgreSQL " + std::to_string(needed) +
+      " and requires that version (installed: " + have + "). Install it with 'apt-get install " +
       package +
-      "' and start again. Where apt does not know it, 'apt-get install postgresql-common && "
-      "/usr/share/postgresql-common/pgdg/apt.postgresql.org.sh' adds PostgreSQL's own packages. "
-      "docs/upgrade-postgresql.md brings the data to a newer version");
+      "' and start again. If apt cannot find it, 'apt-get install postgresql-common && "
+      "/usr/share/postgresql-common/pgdg/apt.postgresql.org.sh' adds the PostgreSQL repository. "
+      "To move the data to a newer version, see docs/upgrade-postgresql.md");
 }
 
 }  // namespace bookstore::platform

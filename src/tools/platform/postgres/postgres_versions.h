@@ -7,17 +7,20 @@
 
 namespace bookstore::platform {
 
-// Major version → folder of the server's programs.
+// Maps each installed PostgreSQL major version to the folder of its binaries. Used by
+// EmbeddedPostgres to select a server.
 using PostgresVersions = std::map<int, std::filesystem::path>;
 
-// What the distribution has installed, or what BOOKSTORE_POSTGRES_BIN names.
+// Returns the versions under /usr/lib/postgresql, or only the one in BOOKSTORE_POSTGRES_BIN if that
+// is set. Returns NotFound if there is none.
 absl::StatusOr<PostgresVersions> installed_postgres();
 
-// The major version that made a database; 0 when there is none in the folder.
+// Returns the major version that created the database in `data`, or 0 if there is no database.
 int version_of_database(const std::filesystem::path& data);
 
-// The programs that open the database in `data`: a server reads its own major version's files
-// alone. Where there is none yet, the newest. An error says which packages are missing.
+// Returns the binaries for the database in `data`, since a server can only read the files of its
+// own major version. Returns the newest version if there is no database yet, or FailedPrecondition
+// with the package to install. `installed` must not be empty.
 absl::StatusOr<std::filesystem::path> choose_postgres(const PostgresVersions& installed,
                                                       const std::filesystem::path& data);
 

@@ -27,23 +27,23 @@ class PostgresVersionsTest : public ::testing::Test {
   const PostgresVersions installed_ = {{9, "/nine"}, {14, "/fourteen"}, {16, "/sixteen"}};
 };
 
-TEST_F(PostgresVersionsTest, ANewDatabaseIsMadeByTheNewest) {
+TEST_F(PostgresVersionsTest, NewDatabaseUsesNewestVersion) {
   EXPECT_EQ(*choose_postgres(installed_, data_), "/sixteen");
 }
 
-TEST_F(PostgresVersionsTest, AnOldOneIsOpenedByItsOwnVersionAlsoBesideNewerOnes) {
+TEST_F(PostgresVersionsTest, ExistingDatabaseUsesItsOwnVersion) {
   made_by("14");
   EXPECT_EQ(*choose_postgres(installed_, data_), "/fourteen");
 }
 
-TEST_F(PostgresVersionsTest, WhereItsVersionIsGoneTheSentenceNamesThePackageAndTheWayOn) {
-  for (const char* version : {"13", "18"}) {  // older than what is installed, and newer
+TEST_F(PostgresVersionsTest, MissingVersionErrorNamesPackageToInstall) {
+  for (const char* version : {"13", "18"}) {  // one older and one newer than the newest installed
     made_by(version);
     const absl::Status status = choose_postgres(installed_, data_).status();
     ASSERT_EQ(status.code(), absl::StatusCode::kFailedPrecondition);
     const std::string sentence = base::str(status.message());
     EXPECT_THAT(sentence, HasSubstr(data_.string()));
-    EXPECT_THAT(sentence, HasSubstr("installed is 9, 14, 16"));
+    EXPECT_THAT(sentence, HasSubstr("installed: 9, 14, 16"));
     EXPECT_THAT(sentence, HasSubstr("apt-get install postgresql-" + std::string(version)));
   }
 }

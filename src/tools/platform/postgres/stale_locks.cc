@@ -18,11 +18,11 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr char kProgram[] = "postgres";
-// How the server's children call themselves; it keeps the command line that it was started with.
+// Prefix of the process title of the server's children. The server keeps its original command line.
 constexpr std::string_view kSessionTitle = "postgres: ";
 constexpr char kSocket[] = ".s.PGSQL.5432";
 
-// The first line of postmaster.pid.
+// Returns the process ID in the first line of postmaster.pid.
 std::optional<pid_t> named_in(const fs::path& file) {
   const auto text = base::read_file(file);
   pid_t pid = 0;
@@ -37,8 +37,8 @@ std::optional<pid_t> named_in(const fs::path& file) {
 PostgresRemains::PostgresRemains(fs::path data, fs::path socket)
     : data_(std::move(data)), socket_(std::move(socket)) {}
 
-// In a container even root may not see where another user's process works; its command line can be
-// seen, and a server's names the folder.
+// In a container, even root may be unable to read the working directory of another user's process.
+// The command line is always readable, and a server's contains the data folder.
 bool PostgresRemains::is_server(pid_t pid) const {
   if (name_of_process(pid) != kProgram) return false;
   const std::vector<std::string> arguments = arguments_of(pid);
@@ -64,7 +64,7 @@ std::vector<pid_t> PostgresRemains::sessions() const {
   return found;
 }
 
-// Who answers at the socket, whatever the files say. One that nobody listens on refuses.
+// Returns the process that listens on the socket, regardless of the lock files.
 std::optional<pid_t> PostgresRemains::listener() const {
   const std::string path = socket_ / kSocket;
   sockaddr_un address{};

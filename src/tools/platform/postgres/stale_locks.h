@@ -8,20 +8,20 @@
 
 namespace bookstore::platform {
 
-// What an earlier server of one database has left: perhaps itself, perhaps sessions that outlived
-// it, and lock files. After a power cut, or in a container that was started again, the process that
-// a lock file names is somebody else's, and PostgreSQL would refuse to start because of it. So we
-// judge by what a process is and where it works, never by its number alone.
+// Finds the processes of a previous PostgreSQL server on a data folder and removes its stale lock
+// files; used by EmbeddedPostgres before each start. After a power failure or container restart,
+// the process ID in a lock file may belong to an unrelated process, and PostgreSQL would refuse to
+// start. Processes are therefore identified by name and working directory, never by ID alone.
 class PostgresRemains {
  public:
-  // `data`: the folder of the database; `socket`: the folder of its socket.
+  // `data` is the data folder and `socket` is the folder of the Unix socket.
   PostgresRemains(std::filesystem::path data, std::filesystem::path socket);
 
-  // The server that runs on the data. Nothing of it may be touched.
+  // Returns the server that is running on the data folder, if any. Its files must not be touched.
   std::optional<pid_t> server() const;
-  // Its sessions, where it has ended before them.
+  // Returns the server's child processes, which can outlive it.
   std::vector<pid_t> sessions() const;
-  // Only when neither is there.
+  // Removes the lock files and the socket. Call it only if there is no server and no session.
   void remove_locks() const;
 
  private:

@@ -20,13 +20,13 @@ namespace {
 
 constexpr base::DurationMs kStartMs = 30'000;
 
-// Removed with everything in it.
+// A temporary folder that is removed recursively on destruction.
 class TemporaryFolder {
  public:
   static absl::StatusOr<TemporaryFolder> make() {
     std::string path = "/tmp/bookstore-test-XXXXXX";
-    if (mkdtemp(path.data()) == nullptr) return absl::UnavailableError("cannot make " + path);
-    chmod(path.c_str(), 0755);  // the server's user must get through
+    if (mkdtemp(path.data()) == nullptr) return absl::UnavailableError("cannot create " + path);
+    chmod(path.c_str(), 0755);  // the server's user must be able to traverse it
     return TemporaryFolder(path);
   }
   TemporaryFolder(TemporaryFolder&& other) noexcept : path_(std::exchange(other.path_, {})) {}

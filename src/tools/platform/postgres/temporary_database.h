@@ -8,11 +8,12 @@
 
 namespace bookstore::platform {
 
-// Runs a program with BOOKSTORE_TEST_DATABASE set to a private PostgreSQL that is made for it and
-// goes with it. The exit code is the program's.
+// Runs `command` with BOOKSTORE_TEST_DATABASE set to a temporary PostgreSQL server, which is
+// deleted afterwards. Implements the `with-database` command. Returns the command's exit code, or 1
+// if it was killed or could not be run.
 int with_database(const std::vector<std::string>& command);
 
-// The same for work of this process: it gets the URL of an empty database.
+// Calls `work` with the URL of an empty temporary database and returns its result.
 absl::StatusOr<int> beside_database(
     const std::function<absl::StatusOr<int>(const std::string& url)>& work);
 

@@ -11,14 +11,16 @@ namespace {
 
 constexpr base::DurationMs kTimelineLookMs = 1'000;
 
-// A primary and its standbys share the identifier. Eight hexadecimal digits compare as text.
+// A primary and its standbys share the system identifier. The timeline has eight hexadecimal
+// digits, so it can be compared as text.
 constexpr postgres::Statement kTimelineOfSystem{
     "SELECT system_identifier::text AS system, "
     " left(pg_walfile_name(pg_current_wal_insert_lsn()), 8) AS timeline FROM pg_control_system()"};
 
 bool will_not_tell(const absl::Status& status) {
   const std::string state = postgres::sqlstate(status);
-  return state.starts_with("42") || state.starts_with("0A");  // not allowed or there; not supported
+  // SQLSTATE class 42: access denied or undefined function. Class 0A: not supported.
+  return state.starts_with("42") || state.starts_with("0A");
 }
 
 }  // namespace
@@ -50,7 +52,7 @@ TimelineWatch::~TimelineWatch() {
 }
 
 absl::Status TimelineWatch::look(base::Deadline deadline) {
-  auto connection = std::move(connection_);  // kept only when all went well
+  auto connection = std::move(connection_);  // restored only on success
   if (connection == nullptr || !connection->alive()) {
     BOOKSTORE_ASSIGN_OR_RETURN(connection, postgres::Connection::open(conninfo_, clock_, deadline));
   }
@@ -61,10 +63,9 @@ absl::Status TimelineWatch::look(base::Deadline deadline) {
   if (now < newest) {
     return absl::FailedPreconditionError(absl::StrCat(
         connection->server(),
-        " is a former primary: another server was promoted since, and has the later orders. Start "
-        "that one and name it in --database (docs/database-standby.md). Only if it is lost for "
-        "good, "
-        "with those orders, remove ",
+        " is a former primary: another server has been promoted and holds the later orders. Start "
+        "that server and pass it in --database (docs/database-standby.md). Only if it is "
+        "permanently lost, together with those orders, remove ",
         file.string()));
   }
   if (now > newest) BOOKSTORE_RETURN_IF_ERROR(base::write_file(file, now));

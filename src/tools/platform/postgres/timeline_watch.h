@@ -11,18 +11,20 @@
 
 namespace bookstore::platform {
 
-// Keeps the newest timeline of an outside database in the state folder. Each promotion begins one;
-// a server on an older one is a former primary, and lacks what was sold since (ADR 47). Looks once
-// a second, on a thread and a connection of its own, as promotions happen under a running shop.
+// Records the newest timeline of an external database in the state folder. Each promotion starts a
+// new timeline, so a server on an older one is a former primary and lacks the later orders (ADR
+// 47). Polls once per second on its own thread and connection, because a promotion can happen while
+// the platform is running.
 class TimelineWatch {
  public:
-  // FAILED_PRECONDITION when `conninfo` leads to a former primary. A server that will not tell its
-  // timeline, as some hosted ones, is believed. `clock` outlives the watch.
+  // Checks the timeline and starts polling. Returns FailedPrecondition if `conninfo` connects to a
+  // former primary. A server that does not expose its timeline, as with some hosted services, is
+  // accepted without polling. `clock` must outlive the watch.
   static absl::StatusOr<std::unique_ptr<TimelineWatch>> start(std::string conninfo,
                                                               std::filesystem::path folder,
                                                               const base::Clock& clock,
                                                               base::Deadline deadline);
-  // Looks a last time.
+  // Polls one last time.
   ~TimelineWatch();
 
  private:
@@ -33,7 +35,7 @@ class TimelineWatch {
   const std::string conninfo_;
   const std::filesystem::path folder_;
   const base::Clock& clock_;
-  std::unique_ptr<postgres::Connection> connection_;  // of the thread, once that runs
+  std::unique_ptr<postgres::Connection> connection_;  // used only by the task while it runs
   bool started_ = false;
   base::PeriodicTask task_;
 };

@@ -20,7 +20,7 @@ class TimelineWatchTest : public ::testing::Test {
   TwoServers servers_;
 };
 
-TEST_F(TimelineWatchTest, AShopThatSawAPromotionDoesNotStartOnTheFormerPrimary) {
+TEST_F(TimelineWatchTest, RejectsFormerPrimaryAfterObservedPromotion) {
   {
     const auto running = up(servers_.conninfo());
     ASSERT_TRUE(running.ok()) << running.status();
@@ -34,10 +34,10 @@ TEST_F(TimelineWatchTest, AShopThatSawAPromotionDoesNotStartOnTheFormerPrimary) 
 
   TwoServers unrelated;
   ASSERT_TRUE(unrelated.start().ok());
-  EXPECT_EQ(up(unrelated.conninfo()).status(), absl::OkStatus()) << "its timelines are its own";
+  EXPECT_EQ(up(unrelated.conninfo()).status(), absl::OkStatus()) << "timelines are tracked per system identifier";
 }
 
-TEST_F(TimelineWatchTest, AServerThatWillNotTellIsBelieved) {
+TEST_F(TimelineWatchTest, AcceptsServerThatDoesNotExposeTimeline) {
   ASSERT_TRUE(
       servers_
           .run(kFirst,

@@ -6,7 +6,7 @@
 namespace bookstore::platform {
 
 absl::StatusOr<Address> parse_address(const std::string& url) {
-  const auto wrong = absl::InvalidArgumentError("'" + url + "' is not like http://127.0.0.1:8080");
+  const auto wrong = absl::InvalidArgumentError("'" + url + "' is not a valid address; expected a form like http://127.0.0.1:8080");
   std::string_view rest = url;
   if (rest.starts_with("http://")) rest.remove_prefix(7);
   if (rest.ends_with('/')) rest.remove_suffix(1);

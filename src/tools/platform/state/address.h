@@ -7,12 +7,13 @@
 
 namespace bookstore::platform {
 
-// Where an orchestrator listens.
+// The HTTP address of an orchestrator, as given to command-line tools.
 struct Address {
   std::string host;
   uint16_t port = 80;
 };
-// "http://HOST[:PORT]" with nothing after it but a slash, or "HOST:PORT".
+// Parses "[http://]HOST[:PORT][/]" and maps localhost to 127.0.0.1. Returns InvalidArgument for any
+// other form.
 absl::StatusOr<Address> parse_address(const std::string& url);
 
 }  // namespace bookstore::platform

@@ -5,7 +5,7 @@
 namespace bookstore::platform {
 namespace {
 
-TEST(Address, IsReadFromUrlsAndFromHostAndPort) {
+TEST(Address, ParsesUrlAndHostPortAndRejectsOtherForms) {
   EXPECT_EQ(parse_address("http://127.0.0.1:8080/")->port, 8080);
   EXPECT_EQ(parse_address("http://shop.example.org")->port, 80);
   EXPECT_EQ(parse_address("localhost:81")->host, "127.0.0.1");

@@ -18,10 +18,10 @@ constexpr char kHost[] = "127.0.0.1:";
 
 absl::Status damaged(const std::filesystem::path& path) {
   return absl::DataLossError(path.string() +
-                             " is damaged; the next './bookstore up' writes it anew");
+                             " is damaged; the next './bookstore up' rewrites it");
 }
 
-// The number after the last colon; 0 when there is none.
+// Returns the number after the last colon, or 0 if there is none.
 uint16_t port_of(const json::Value* address) {
   if (address == nullptr || !address->is_string()) return 0;
   const std::string_view text = address->get_string();
@@ -135,7 +135,7 @@ absl::StatusOr<Endpoints> read_endpoints(const std::filesystem::path& path) {
   if (const json::Value* options = object.if_contains("options"); options && options->is_array())
     for (const json::Value& option : options->get_array())
       endpoints.options.push_back(text_of(&option));
-  // Each is the one before plus one, so their number says all.
+  // The ports are consecutive, so only the count is needed.
   const json::Value* orchestrators = object.if_contains("orchestrators");
   if (orchestrators != nullptr && orchestrators->is_array() && !orchestrators->get_array().empty())
     endpoints.orchestrators = static_cast<int>(orchestrators->get_array().size());
@@ -152,7 +152,7 @@ absl::StatusOr<Endpoints> read_endpoints(const std::filesystem::path& path) {
 
 absl::StatusOr<Endpoints> running_endpoints(const StateDir& state) {
   if (!running_supervisor(state).has_value())
-    return absl::FailedPreconditionError("no platform runs in " + state.path().string() +
+    return absl::FailedPreconditionError("no platform is running in " + state.path().string() +
                                          "; './bookstore up' starts one");
   return read_endpoints(state.endpoints());
 }

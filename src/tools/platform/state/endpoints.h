@@ -12,31 +12,32 @@
 
 namespace bookstore::platform {
 
-// Where one platform's parts are reached: STATE/endpoints.json, for programs and for our commands.
+// The addresses and settings of one platform. `up` writes them to STATE/endpoints.json, where the
+// other commands and external programs read them.
 struct Endpoints {
-  uint16_t http_port = 0;  // of the first orchestrator; the others have the ports that follow
+  uint16_t http_port = 0;  // of the first orchestrator; the others use the following ports
   int orchestrators = 1;
   std::string database;              // libpq URL
-  bool database_is_outside = false;  // somebody else starts it
+  bool database_is_outside = false;  // true: the platform does not run the database
   std::string key_file;
-  std::string admin_token_file;          // for operators: bookstorectl finds it here
-  std::string certificates;              // their folder; empty: the processes speak plaintext
-  std::string failure_policy;            // the operator's own file; empty: the project's
-  std::string precision = "fp32";        // of the model that suggestions run: imports do as it does
-  std::map<std::string, uint16_t> grpc;  // service → port; its metrics port is 1000 above
-  std::vector<std::string> options;      // of this run: the next tells which it lacks
+  std::string admin_token_file;  // read by bookstorectl
+  std::string certificates;  // certificate folder; empty: no TLS
+  std::string failure_policy;  // policy file; empty: data/failure_policy.json
+  std::string precision = "fp32";  // model precision; imports use the same
+  std::map<std::string, uint16_t> grpc;  // gRPC port by service; metrics are at port + 1000
+  std::vector<std::string> options;  // see non_persistent_options()
 
-  // How many members the order executor has.
+  // Returns the number of order executors.
   int executors() const;
-  // How many instances each of verification and fraud has.
+  // Returns the number of instances each of verification and fraud detection.
   int checkers() const;
-  // Of all instances of a service, in their order: "127.0.0.1:7101,127.0.0.1:7111".
+  // Returns the addresses of all instances of a service, in order: "127.0.0.1:7101,127.0.0.1:7111".
   std::string grpc_addresses(const std::string& service) const;
-  // "127.0.0.1:7101"; CHECKs that the service is known.
+  // Returns an address such as "127.0.0.1:7101". CHECK-fails for an unknown service.
   std::string grpc_address(const std::string& service) const;
   std::string metrics_address(const std::string& service) const;
   std::string failure_policy_file() const;
-  // Of an orchestrator, from 1.
+  // These take the 1-based index of an orchestrator.
   uint16_t http_port_of(int instance) const;
   std::string http_address(int instance) const;
   std::string http_url(int instance = 1) const;
@@ -47,11 +48,12 @@ struct Endpoints {
   int instances_of(std::string_view service) const;
 };
 
-// The file may hold a password of an outside database: for its owner alone.
+// Writes the file with mode 0600, because it may contain the password of an external database.
 absl::Status write_endpoints(const std::filesystem::path& path, const Endpoints& endpoints);
 // Returns DataLoss for a damaged file and FailedPrecondition for an unsupported format.
 absl::StatusOr<Endpoints> read_endpoints(const std::filesystem::path& path);
-// The endpoints of the platform that runs in this folder; one sentence when none does.
+// Returns the endpoints of the platform running in `state`, or FailedPrecondition if none is
+// running.
 absl::StatusOr<Endpoints> running_endpoints(const StateDir& state);
 
 }  // namespace bookstore::platform

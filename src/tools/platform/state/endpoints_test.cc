@@ -13,7 +13,7 @@
 namespace bookstore::platform {
 namespace {
 
-// A file that goes with the test.
+// Provides a temporary file that is removed after the test.
 class EndpointsFile : public ::testing::Test {
  protected:
   ~EndpointsFile() override { std::filesystem::remove(path_); }
@@ -38,7 +38,7 @@ TEST_F(EndpointsFile, OlderFormatIsRejected) {
   EXPECT_EQ(read_endpoints(path_).status().code(), absl::StatusCode::kFailedPrecondition);
 }
 
-TEST_F(EndpointsFile, BringsBackWhatWasWritten) {
+TEST_F(EndpointsFile, WriteThenReadRoundTrips) {
   for (const int orchestrators : {1, 2, kOrchestratorsMax}) {
     const Endpoints written = several(orchestrators);
     ASSERT_TRUE(write_endpoints(path_, written).ok());
@@ -62,7 +62,7 @@ TEST(Services, SeveralOrchestratorsDifferInNamePortAndClockHost) {
   EXPECT_TRUE(std::equal(expected.begin(), expected.end(), argv.begin() + 1, argv.end()));
 }
 
-TEST(Services, AloneItIsTheOrchestrator) {
+TEST(Services, SingleOrchestratorHasNoNumberInName) {
   const auto orchestrators = service_groups().back();
   ASSERT_EQ(orchestrators.size(), 1u);
   EXPECT_EQ(orchestrators[0].name, "orchestrator");

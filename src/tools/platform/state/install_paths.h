@@ -4,18 +4,18 @@
 
 namespace bookstore::platform {
 
-// Where the binaries lie: the folder of the running program.
+// Returns the folder of the running executable, which also holds the service binaries.
 std::filesystem::path binary_folder();
-// The project: BOOKSTORE_ROOT, which the script sets, else three folders above the binary
-// (<root>/build/<preset>/bin).
+// Returns the project root: BOOKSTORE_ROOT, which the `bookstore` script sets, or else the third
+// parent of the binary folder (<root>/build/<preset>/bin).
 std::filesystem::path project_root();
 
-// Where the build puts the web pages, and whether it has: a platform serves its API without them.
+// Returns the folder of the built web pages.
 std::filesystem::path pages_folder();
+// Returns true if the web pages are built. Without them, the platform serves only the API.
 bool has_pages();
 
-// Where the platform keeps its data unless --state says otherwise: `var` of the project, from
-// whatever folder the command is given.
+// Returns the default for --state: `var` in the project root, regardless of the working directory.
 std::filesystem::path default_state_folder();
 
 }  // namespace bookstore::platform

@@ -19,14 +19,14 @@
 namespace bookstore::platform {
 namespace {
 
-// What a fresh database, its write-ahead log and some orders need.
+// Enough for a new database, its write-ahead log and some orders.
 constexpr uint64_t kFreeBytesMin = 256ull * 1024 * 1024;
 
 absl::Status make_folder(const std::filesystem::path& path) {
   std::error_code error;
   std::filesystem::create_directories(path, error);
   errno = error.value();
-  if (error) return base::file_error("cannot make the folder", path);
+  if (error) return base::file_error("cannot create the folder", path);
   return absl::OkStatus();
 }
 
@@ -41,7 +41,7 @@ std::optional<pid_t> read_pid(int fd) {
 
 }  // namespace
 
-// A folder that we may not even look at stays as it was named; create() says what is wrong.
+// An inaccessible path is not canonicalised; create() reports the error.
 StateDir::StateDir(const std::filesystem::path& path) {
   std::error_code error;
   const std::filesystem::path absolute = std::filesystem::absolute(path, error);
@@ -55,7 +55,7 @@ absl::Status StateDir::create() const {
   if (access(path_.c_str(), W_OK | X_OK) != 0) return base::file_error("cannot write to", path_);
   struct statvfs disk {};
   if (statvfs(path_.c_str(), &disk) != 0)
-    return base::file_error("cannot look at the disk of", path_);
+    return base::file_error("cannot read the free disk space of", path_);
   const uint64_t free_bytes = static_cast<uint64_t>(disk.f_bavail) * disk.f_frsize;
   if (free_bytes < kFreeBytesMin)
     return absl::ResourceExhaustedError(
@@ -95,8 +95,8 @@ absl::Status provide_key_file(const std::filesystem::path& path) {
   struct stat status {};
   if (stat(path.c_str(), &status) == 0) {
     if ((status.st_mode & 077) != 0)
-      return absl::PermissionDeniedError("others may read the key file " + path.string() +
-                                         "; chmod 600 it, and make a new one if they did");
+      return absl::PermissionDeniedError("other users can read the key file " + path.string() +
+                                         "; chmod 600 it, and replace the key if it was exposed");
     return absl::OkStatus();
   }
   return crypto::create_key_file(path);

@@ -12,12 +12,13 @@
 
 namespace bookstore::platform {
 
-// The folder in which one platform keeps everything: database, order log, logs, key, endpoints.
+// Paths in the state folder, which holds all data of one platform: database, Raft logs, service
+// logs, keys and endpoints. Immutable.
 class StateDir {
  public:
   explicit StateDir(const std::filesystem::path& path);
 
-  // Makes the folders. One clear sentence when that is not allowed or the disk is full.
+  // Creates the folders. Fails if they are not writable or less than 256 MiB of disk space is free.
   absl::Status create() const;
 
   const std::filesystem::path& path() const { return path_; }
@@ -28,17 +29,19 @@ class StateDir {
   std::filesystem::path admin_token_file() const { return path_ / "admin.token"; }
   std::filesystem::path certificates() const { return path_ / "certificates"; }
   std::filesystem::path lock() const { return path_ / "lock"; }
-  // Short and the same for one path: names what cannot lie in the folder itself.
+  // Returns a short, stable hash of the path, used to name resources outside the folder.
   std::string short_name() const;
 
  private:
   std::filesystem::path path_;
 };
 
-// Held by the running supervisor of a state folder; the kernel lets go of it when it dies.
+// An exclusive flock on a state folder, held by its supervisor. The kernel releases it when the
+// process exits.
 class StateLock {
  public:
-  // ALREADY_EXISTS names the process that holds it.
+  // Takes the lock without blocking. Returns AlreadyExists, with the holder's process ID, if it is
+  // held.
   static absl::StatusOr<StateLock> take(const StateDir& state);
 
  private:
@@ -46,11 +49,11 @@ class StateLock {
   Fd file_;
 };
 
-// The process that runs the platform of this folder; empty when none does.
+// Returns the process that holds the folder's StateLock, or nullopt if no platform is running.
 std::optional<pid_t> running_supervisor(const StateDir& state);
 
-// For the platform's key and the operators' token: 32 random bytes in hex, made at the first call,
-// readable by us alone. Refuses a file that others may read.
+// Creates a key file (32 random bytes in hex, mode 0600) unless it exists. Used for the platform
+// key and the admin token. Returns PermissionDenied if other users can access an existing file.
 absl::Status provide_key_file(const std::filesystem::path& path);
 
 }  // namespace bookstore::platform

@@ -25,7 +25,7 @@ class StateDirTest : public testing::Test {
   const StateDir state_;
 };
 
-TEST_F(StateDirTest, OnePlatformAtATimeAndTheSecondLearnsWhoRuns) {
+TEST_F(StateDirTest, SecondLockFailsAndNamesHolder) {
   EXPECT_EQ(running_supervisor(state_), std::nullopt);
   {
     const auto first = StateLock::take(state_);
@@ -39,12 +39,12 @@ TEST_F(StateDirTest, OnePlatformAtATimeAndTheSecondLearnsWhoRuns) {
   EXPECT_TRUE(StateLock::take(state_).ok());
 }
 
-TEST_F(StateDirTest, ARelativePathOfAFolderThatIsNotThereYetBecomesAbsolute) {
-  // The database is started from another folder, by another user.
+TEST_F(StateDirTest, RelativePathOfMissingFolderBecomesAbsolute) {
+  // The database runs as another user in another working directory.
   EXPECT_TRUE(StateDir("no_such_folder/state").path().is_absolute());
 }
 
-TEST_F(StateDirTest, TheLockDiesWithAKilledProcess) {
+TEST_F(StateDirTest, LockIsReleasedWhenHolderIsKilled) {
   const pid_t holder = fork();
   if (holder == 0) {
     const auto lock = StateLock::take(state_);
@@ -54,7 +54,7 @@ TEST_F(StateDirTest, TheLockDiesWithAKilledProcess) {
   EXPECT_TRUE(StateLock::take(state_).ok());
 }
 
-TEST_F(StateDirTest, TheKeyIsMadeOnceAndForUsAlone) {
+TEST_F(StateDirTest, KeyFileIsCreatedOnceWithOwnerOnlyAccess) {
   ASSERT_TRUE(provide_key_file(state_.key_file()).ok());
   struct stat status {};
   ASSERT_EQ(stat(state_.key_file().c_str(), &status), 0);
@@ -74,17 +74,17 @@ TEST_F(StateDirTest, NewPlatformKeyIsSyncedThenLinkedThenDirectoryIsSynced) {
                                    "fsync directory " + state_.path().filename().string()));
 }
 
-TEST_F(StateDirTest, AKeyThatOthersMayReadIsRefused) {
+TEST_F(StateDirTest, RejectsKeyFileReadableByOthers) {
   ASSERT_TRUE(provide_key_file(state_.key_file()).ok());
   chmod(state_.key_file().c_str(), 0644);
   EXPECT_EQ(provide_key_file(state_.key_file()).code(), absl::StatusCode::kPermissionDenied);
 }
 
-TEST_F(StateDirTest, AFolderThatCannotBeMadeIsOneSentence) {
+TEST_F(StateDirTest, CreateReportsFolderThatCannotBeCreated) {
   ASSERT_TRUE(base::write_file(state_.path() / "file", "x").ok());
   const absl::Status status = StateDir(state_.path() / "file" / "below").create();
   ASSERT_FALSE(status.ok());
-  EXPECT_NE(status.message().find("cannot make the folder"), absl::string_view::npos);
+  EXPECT_NE(status.message().find("cannot create the folder"), absl::string_view::npos);
 }
 
 }  // namespace

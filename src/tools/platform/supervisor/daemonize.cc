@@ -29,7 +29,7 @@ constexpr int kLookForCtrlCEveryMs = 200;
 
 absl::StatusOr<Detached> Detached::leave_terminal(StopSignal& stop) {
   std::array<int, 2> ends;
-  if (pipe2(ends.data(), O_CLOEXEC) != 0) return absl::UnavailableError("cannot make a pipe");
+  if (pipe2(ends.data(), O_CLOEXEC) != 0) return absl::UnavailableError("cannot create a pipe");
   Fd read_end(ends[0]);
   Fd write_end(ends[1]);
   const pid_t child = fork();

@@ -8,15 +8,16 @@
 
 namespace bookstore::platform {
 
-// `up --detach`: one process stays at the terminal until the other, which goes on in a session of
-// its own, is ready or has failed.
+// Implements `up --detach`. The parent process stays in the foreground until the child, which runs
+// in a new session, is ready or has failed.
 class Detached {
  public:
-  // Forks, so before any thread. Returns in the new process alone; the old one waits, passes
-  // Ctrl-C on, and exits with 0 once ready() was called or with the new one's exit code.
+  // Forks, so it must be called before any thread starts. Returns only in the child. The parent
+  // forwards a stop signal as SIGTERM, and exits with 0 after report_ready() or with a non-zero
+  // code if the child exits first.
   static absl::StatusOr<Detached> leave_terminal(StopSignal& stop);
 
-  // Lets the waiting process go; from here on what we say goes to `log`, not to the terminal.
+  // Redirects stdout and stderr to `log` and lets the parent exit.
   void ready(const std::filesystem::path& log);
 
  private:

@@ -104,7 +104,7 @@ void LogBook::note(const std::string& name, std::string_view line) {
   Service& about = service(name);
   const std::string last = about.last_line;
   write_line(name, about, "-- " + std::string(line));
-  about.last_line = last;  // a service's last words stay its own
+  about.last_line = last;  // last_line() reports only the service's own output
 }
 
 void LogBook::write_line(const std::string& name, Service& from, std::string_view line) {

@@ -12,11 +12,12 @@
 namespace bookstore::platform {
 
 inline constexpr uint64_t kLogFileMax = 8 * 1024 * 1024;
-// A longer line is broken: nothing that a service prints is held in memory without a bound.
+// Longer lines are split, which bounds the memory used for a service's output.
 inline constexpr size_t kLogLineMax = 16 * 1024;
 
-// A file that never grows past `bytes_max`: then it becomes NAME.1, in the place of the last one.
-// A full disk loses lines, never the platform.
+// An append-only file that is renamed to NAME.1, replacing the previous one, before it would exceed
+// `bytes_max`. Write errors are ignored, so a full disk loses lines but does not stop the platform.
+// Not thread-safe.
 class BoundedFile {
  public:
   BoundedFile() = default;
@@ -32,20 +33,19 @@ class BoundedFile {
   Fd file_;
 };
 
-// The platform's log: what each service prints, line by line, in FOLDER/<service>.log, all of it
-// with the service's name before each line in FOLDER/platform.log, and on the terminal while
-// somebody watches. Any thread.
+// Collects the output of supervised services. Writes each line to FOLDER/<service>.log and,
+// prefixed with the service name, to FOLDER/platform.log and optionally the terminal. Thread-safe.
 class LogBook {
  public:
   explicit LogBook(std::filesystem::path folder, uint64_t file_bytes_max = kLogFileMax);
 
-  // Bytes as they came from the service's pipe.
+  // Appends raw output of a service. An incomplete line is buffered until its newline arrives.
   void append(const std::string& service, std::string_view bytes);
-  // A line of our own about a service.
+  // Writes a supervisor message to the service's log. It does not affect last_line().
   void note(const std::string& service, std::string_view line);
-  // From now on lines go to `fd` too; -1 ends it.
+  // Also writes subsequent lines to `fd`, which is not owned. Pass -1 to stop.
   void show_on(int fd, bool coloured);
-  // The newest line that is not empty: what a service that died said last.
+  // Returns the service's latest non-empty line, even if incomplete, or "" if there is none.
   std::string last_line(const std::string& service) const;
   // Returns the line that best explains why `service` exited: its latest error line if routine
   // messages (such as those of a shutdown) came last, and otherwise last_line().
@@ -54,7 +54,7 @@ class LogBook {
  private:
   struct Service {
     BoundedFile file;
-    std::string partial;  // a line that has not ended
+    std::string partial;  // incomplete last line
     std::string last_line;
     std::string last_error_line;
     int colour = 0;

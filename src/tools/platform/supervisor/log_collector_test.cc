@@ -14,7 +14,7 @@ namespace fs = std::filesystem;
 class LogBookTest : public testing::Test {
  protected:
   LogBookTest()
-      : folder_(fs::temp_directory_path() / ("log_book_test." + std::to_string(getpid()))) {
+      : folder_(fs::temp_directory_path() / ("log_collector_test." + std::to_string(getpid()))) {
     fs::create_directories(folder_);
   }
   ~LogBookTest() override { fs::remove_all(folder_); }
@@ -24,7 +24,7 @@ class LogBookTest : public testing::Test {
   const fs::path folder_;
 };
 
-TEST_F(LogBookTest, LinesAreWholeHoweverTheyArrive) {
+TEST_F(LogBookTest, ReassemblesLinesSplitAcrossWrites) {
   LogBook book(folder_);
   book.append("payment", "first li");
   book.append("fraud", "other\n");
@@ -34,13 +34,13 @@ TEST_F(LogBookTest, LinesAreWholeHoweverTheyArrive) {
             "fraud                    | other\n"
             "payment                  | first line\n"
             "payment                  | second\n");
-  EXPECT_EQ(book.last_line("payment"), "thi") << "the last words may lack a newline";
+  EXPECT_EQ(book.last_line("payment"), "thi") << "the last line may lack a newline";
 }
 
-TEST_F(LogBookTest, OurOwnNotesAreNotAServicesLastWords) {
+TEST_F(LogBookTest, NoteDoesNotChangeLastLine) {
   LogBook book(folder_);
   book.append("payment", "cannot open the key file\n");
-  book.note("payment", "exit code 1; starting it again in 100 ms");
+  book.note("payment", "exit code 1; restarting in 100 ms");
   EXPECT_EQ(book.last_line("payment"), "cannot open the key file");
 }
 
@@ -52,7 +52,7 @@ TEST_F(LogBookTest, FailureLineSkipsPostgresShutdownMessages) {
 
 TEST_F(LogBookTest, FailureLinePrefersCrashMessageToEarlierError) {
   LogBook book(folder_);
-  book.append("payment", "ts=T level=error event=failure_policy_refused\ncheck failed: x > 0\n");
+  book.append("payment", "ts=T level=error event=failure_policy_rejected\ncheck failed: x > 0\n");
   EXPECT_EQ(book.failure_line("payment"), "check failed: x > 0");
 }
 
@@ -62,7 +62,7 @@ TEST_F(LogBookTest, FailureLineWithoutErrorIsLastLine) {
   EXPECT_EQ(book.failure_line("payment"), "ts=T level=info event=started");
 }
 
-TEST_F(LogBookTest, FilesAreBoundedAndTheNewestLinesAreKept) {
+TEST_F(LogBookTest, RotationBoundsFilesAndKeepsNewestLines) {
   constexpr uint64_t kMax = 1000;
   LogBook book(folder_, kMax);
   for (int line = 0; line < 500; ++line)
@@ -72,7 +72,7 @@ TEST_F(LogBookTest, FilesAreBoundedAndTheNewestLinesAreKept) {
   EXPECT_NE(text("payment.log").find("line 499\n"), std::string::npos);
 }
 
-TEST_F(LogBookTest, AnEndlessLineIsBroken) {
+TEST_F(LogBookTest, SplitsOverlongLine) {
   LogBook book(folder_);
   book.append("payment", std::string(3 * kLogLineMax, 'x'));
   EXPECT_EQ(text("payment.log").size(), 3 * (kLogLineMax + 1));

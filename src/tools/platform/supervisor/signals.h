@@ -4,14 +4,14 @@
 
 namespace bookstore::platform {
 
-// SIGINT, SIGTERM and SIGHUP as something to wait for. Blocks them for this thread and all that it
-// starts, so construct it before any other thread; SIGPIPE is ignored, a closed pipe is an error.
-// wait_ms and requested() by one thread.
+// Lets a thread wait for SIGINT, SIGTERM or SIGHUP. The constructor blocks these signals for the
+// calling thread and the threads it later creates, so construct it before any other thread. It also
+// ignores SIGPIPE, so that writing to a closed pipe returns an error. Not thread-safe.
 class StopSignal {
  public:
   StopSignal();
 
-  // Waits for a signal; true when one came, now or before.
+  // Waits up to `duration_ms` for a signal. Returns true if one has been received, now or earlier.
   bool wait_ms(base::DurationMs duration_ms);
   bool requested() { return wait_ms(0); }
 

@@ -36,8 +36,8 @@ absl::StatusOr<Pipe> make_pipe() {
   return Pipe{Fd(ends[0]), Fd(ends[1])};
 }
 
-// Everything that exec needs, made before the fork: after it only async-signal-safe calls are
-// allowed, because other threads of ours may have held any lock.
+// The arguments of execve(), built before fork(). The child may only make async-signal-safe calls,
+// because another thread may have held any lock.
 struct Prepared {
   std::vector<char*> argv;
   std::vector<std::string> environment_text;
@@ -90,14 +90,16 @@ bool become(const User& user) {
   if (!spec.directory.empty() && chdir(spec.directory.c_str()) != 0) fail_in_child(error_fd);
   if (spec.user.has_value() && !become(*spec.user)) fail_in_child(error_fd);
   if (spec.niceness > 0) {
-    [[maybe_unused]] const int now = nice(spec.niceness);  // always allowed
+    // raising the nice value needs no privilege
+    [[maybe_unused]] const int now = nice(spec.niceness);
   }
   if (spec.waits_its_turn) {
     const sched_param none_needed{};
     sched_setscheduler(0, SCHED_BATCH,
-                       &none_needed);  // where that is forbidden it runs as any other
+                       &none_needed);  // on failure, the default policy stays in effect
   }
-  // After the change of user, which would clear it. The parent may be gone already.
+  // Set after switching user, which would clear it. Then check that the parent has not already
+  // exited.
   if (prctl(PR_SET_PDEATHSIG, spec.death_signal) != 0) fail_in_child(error_fd);
   if (getppid() != parent) _exit(127);
   execve(prepared.argv[0], prepared.argv.data(), prepared.environment.data());
@@ -108,7 +110,7 @@ bool become(const User& user) {
 
 absl::StatusOr<User> find_user(const std::string& name) {
   const passwd* entry = getpwnam(name.c_str());
-  if (entry == nullptr) return absl::NotFoundError("there is no user " + name);
+  if (entry == nullptr) return absl::NotFoundError("unknown user " + name);
   return User{name, entry->pw_uid, entry->pw_gid};
 }
 
@@ -131,7 +133,7 @@ absl::StatusOr<Child> spawn(const ChildSpec& spec) {
 
   error.write.close();
   int child_errno = 0;
-  // Ends with nothing read as soon as exec has closed the other end.
+  // A successful exec closes the write end, so the read returns 0.
   if (read(error.read.get(), &child_errno, sizeof child_errno) == sizeof child_errno) {
     waitpid(pid, nullptr, 0);
     errno = child_errno;

@@ -13,42 +13,46 @@
 
 namespace bookstore::platform {
 
+// An operating system user.
 struct User {
   std::string name;
   uid_t uid = 0;
   gid_t gid = 0;
 };
+// Returns NotFound for an unknown user. This and current_user() are not thread-safe.
 absl::StatusOr<User> find_user(const std::string& name);
 User current_user();
 
+// Describes how to start a child process. Used by the supervisor and for helper programs.
 struct ChildSpec {
   std::vector<std::string> argv;         // argv[0] is the program's path
-  std::vector<std::string> environment;  // NAME=value, on top of ours
-  std::optional<User> user;              // to become, which needs root; ours when empty
-  std::string directory;                 // to run in; ours when empty
-  // What the kernel sends the child when we die, whatever we die of.
+  std::vector<std::string> environment;  // NAME=value; overrides the inherited environment
+  std::optional<User> user;  // user to run as (requires root); empty: inherited
+  std::string directory;  // working directory; empty: inherited
+  // Signal that the kernel sends to the child when the parent dies (PR_SET_PDEATHSIG).
   int death_signal = SIGKILL;
-  int niceness = 0;  // on top of ours: it gives way to those that have less
-  // Its threads, when woken, interrupt nobody and wait for a free processor (SCHED_BATCH). Where
-  // all share a few, each message else breaks off its sender's work (ADR 55).
+  int niceness = 0;  // added to the parent's nice value
+  // Runs the child under SCHED_BATCH, so that its threads do not preempt others when they wake.
+  // Otherwise, on a host with few CPUs, every message preempts its sender (ADR 55).
   bool waits_its_turn = false;
-  // Keep our own stdin, stdout and stderr instead of a pipe.
+  // Inherits stdin, stdout and stderr instead of capturing the output in a pipe.
   bool inherit_output = false;
 };
 
+// A started child process. The owner must reap it with waitpid().
 struct Child {
   pid_t pid = -1;
-  Fd pidfd;   // readable once the process has ended
-  Fd output;  // its stdout and stderr, non-blocking; closed with inherit_output
+  Fd pidfd;  // becomes readable when the process exits
+  Fd output;  // stdout and stderr, non-blocking; not open with inherit_output
 };
 
-// Starts a process in a process group of its own, so that Ctrl-C reaches us alone and we stop the
-// services in order (with inherit_output it stays in ours). A program that cannot be started is an
-// error here, not a child that exits.
-// The death signal follows the calling *thread*: call from one that lives as long as the child.
+// Starts a process. Unless inherit_output is set, it gets its own process group, so that Ctrl-C
+// reaches only the parent, which stops the services in order. Returns Unavailable if the program
+// cannot be executed.
+// The death signal is tied to the calling *thread*, which must therefore outlive the child.
 absl::StatusOr<Child> spawn(const ChildSpec& spec);
 
-// "exit code 1", "killed by signal 9 (Killed)".
+// Formats a wait status, such as "exit code 1" or "killed by signal 9 (Killed)".
 std::string describe_exit(int wait_status);
 
 struct Finished {
@@ -57,7 +61,7 @@ struct Finished {
 
   bool ok() const { return wait_status == 0; }
 };
-// Runs a program to its end: for those that end soon, such as initdb.
+// Runs a short-lived program, such as initdb, and blocks until it exits. There is no timeout.
 absl::StatusOr<Finished> run_to_end(const ChildSpec& spec);
 
 }  // namespace bookstore::platform

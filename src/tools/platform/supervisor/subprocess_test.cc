@@ -12,7 +12,7 @@ ChildSpec shell(const std::string& script) {
   return {.argv = {"/bin/sh", "-c", script}};
 }
 
-TEST(Child, RunsToItsEndAndGivesItsOutput) {
+TEST(Subprocess, RunReturnsOutputAndExitStatus) {
   const auto finished = run_to_end(shell("echo out; echo err >&2; exit 3"));
   ASSERT_TRUE(finished.ok()) << finished.status();
   EXPECT_EQ(finished->output, "out\nerr\n");
@@ -20,13 +20,13 @@ TEST(Child, RunsToItsEndAndGivesItsOutput) {
   EXPECT_EQ(describe_exit(finished->wait_status), "exit code 3");
 }
 
-TEST(Child, AProgramThatIsNotThereIsAnErrorOfTheStart) {
+TEST(Subprocess, SpawnFailsForMissingProgram) {
   const auto child = spawn({.argv = {"/no/such/program"}});
   ASSERT_FALSE(child.ok());
   EXPECT_NE(child.status().message().find("/no/such/program"), absl::string_view::npos);
 }
 
-TEST(Child, OurVariablesReplaceInheritedOnes) {
+TEST(Subprocess, EnvironmentOverridesInheritedVariables) {
   setenv("BOOKSTORE_CHILD_TEST", "inherited", 1);
   ChildSpec spec = shell("echo $BOOKSTORE_CHILD_TEST");
   spec.environment = {"BOOKSTORE_CHILD_TEST=ours"};
@@ -35,20 +35,20 @@ TEST(Child, OurVariablesReplaceInheritedOnes) {
   EXPECT_EQ(finished->output, "ours\n");
 }
 
-TEST(Child, GivesWayToOthersWhereItIsToldTo) {
+TEST(Subprocess, AppliesNiceness) {
   ChildSpec spec = shell("nice");
   const int ours = std::stoi(run_to_end(spec)->output);
   spec.niceness = 3;
   EXPECT_EQ(std::stoi(run_to_end(spec)->output), std::min(19, ours + 3));
 }
 
-TEST(Child, WaitsItsTurnWhereItIsToldTo) {
+TEST(Subprocess, AppliesBatchScheduling) {
   ChildSpec spec = shell("chrt -p $$");
   spec.waits_its_turn = true;
   EXPECT_NE(run_to_end(spec)->output.find("SCHED_BATCH"), std::string::npos);
 }
 
-TEST(Child, HasAProcessGroupOfItsOwnSoThatCtrlCReachesUsAlone) {
+TEST(Subprocess, RunsInOwnProcessGroup) {
   const auto child = spawn(shell("read never"));
   ASSERT_TRUE(child.ok());
   int wait_status = 0;
@@ -58,8 +58,8 @@ TEST(Child, HasAProcessGroupOfItsOwnSoThatCtrlCReachesUsAlone) {
   EXPECT_EQ(finished->output, "own\n");
 }
 
-// A process of ours starts a child and is killed; the pipe that the child holds tells when it ends.
-TEST(Child, DiesWithAKilledParentWhateverItIsDoing) {
+// Kills an intermediate parent and detects its child's exit through a pipe that the child holds.
+TEST(Subprocess, DiesWhenParentIsKilled) {
   int life[2];
   ASSERT_EQ(pipe(life), 0);
   const pid_t parent = fork();
@@ -79,7 +79,8 @@ TEST(Child, DiesWithAKilledParentWhateverItIsDoing) {
   ASSERT_EQ(read(life[0], text, sizeof text), 3) << "the child never ran";
   kill(parent, SIGKILL);
   ASSERT_EQ(waitpid(parent, nullptr, 0), parent);
-  // Ends only when the last holder of the pipe, the child, is gone; ctest's timeout is the bound.
+  // Returns only when the child, the pipe's last writer, has exited. CTest's timeout bounds the
+  // wait.
   EXPECT_EQ(read(life[0], text, sizeof text), 0);
   close(life[0]);
 }

@@ -17,9 +17,9 @@
 namespace bookstore::platform {
 namespace {
 
-// How soon may_start is asked again.
+// Polling interval for ServiceSpec::can_start.
 constexpr base::DurationMs kAskAgainMs = 20;
-// Between the last signal and the one that nothing survives.
+// Time between the escalation signal and SIGKILL.
 constexpr base::DurationMs kLastGraceMs = 5'000;
 
 }  // namespace
@@ -94,7 +94,7 @@ bool Supervisor::wait(const std::string& name, const std::function<bool(const Se
 }
 
 bool Supervisor::signal(const std::string& name, int signal) {
-  const std::lock_guard lock(mutex_);  // nobody reaps it meanwhile: its number is its own
+  const std::lock_guard lock(mutex_);  // prevents reaping, so the ID cannot be reused
   const std::optional<Child>& child = services_.at(name).child;
   if (!child.has_value()) return false;
   for (const pid_t pid : with_descendants(child->pid)) kill(pid, signal);
@@ -107,7 +107,7 @@ void Supervisor::stop(const std::vector<std::string>& names) {
   lock.unlock();
   wake();
   lock.lock();
-  // Bounded: escalate_due ends with a signal that cannot be refused.
+  // The wait is bounded, because escalate_due() eventually sends SIGKILL.
   changed_.wait(lock, [&] {
     return std::all_of(names.begin(), names.end(), [&](const std::string& name) {
       return services_.at(name).state == ServiceState::kStopped;
@@ -201,8 +201,8 @@ int Supervisor::timeout_ms(base::SteadyMs now_ms) const {
   return static_cast<int>(std::max<base::DurationMs>(0, soonest_ms));
 }
 
-// Reads services_ without the lock: this thread alone changes the children in it, and entries are
-// never removed; start() may add one, for which it holds the lock and wakes us.
+// Polls without holding the lock. The descriptors stay valid, because only this thread changes the
+// children and entries are never removed. start() wakes the poll after adding an entry.
 void Supervisor::wait_for_events(int timeout_ms) {
   std::vector<pollfd> events = {{wake_.get(), POLLIN, 0}};
   {
@@ -218,10 +218,10 @@ void Supervisor::wait_for_events(int timeout_ms) {
   [[maybe_unused]] const ssize_t size = read(wake_.get(), &count, sizeof count);
 }
 
-// True while there may be more.
+// Copies available output to the log. Returns true if more may be pending.
 bool Supervisor::copy_output(Service& service) {
   std::array<char, 16 * 1024> buffer;
-  // A bounded number of reads, so that a service that never pauses cannot hold up the others.
+  // Bound the number of reads, so that a service with constant output cannot starve the others.
   for (int reads = 0; reads < 16; ++reads) {
     if (!service.child->output.open()) return false;
     const ssize_t size = read(service.child->output.get(), buffer.data(), buffer.size());
@@ -235,7 +235,7 @@ bool Supervisor::copy_output(Service& service) {
 void Supervisor::reap(Service& service) {
   int wait_status = 0;
   if (waitpid(service.child->pid, &wait_status, WNOHANG) != service.child->pid) return;
-  // What it said last; bounded, because a grandchild may hold the pipe and go on talking.
+  // Drain the remaining output. Bounded, because a grandchild may keep writing to the pipe.
   for (int rounds = 0; rounds < 64 && copy_output(service); ++rounds) {
   }
   service.child.reset();
@@ -262,11 +262,11 @@ void Supervisor::plan_restart(Service& service, base::DurationMs ran_ms) {
       next_restart_delay_ms(service.failures, ran_ms, service.spec.restart_delay_max_ms, random_);
   service.start_at = clock_.steady_ms() + delay_ms;
   note(service,
-       service.last_exit + "; starting it again in " + terminal::format_duration(delay_ms));
+       service.last_exit + "; restarting in " + terminal::format_duration(delay_ms));
   set_state(service, ServiceState::kWaiting);
 }
 
-// With its time, as the service's own lines have it: './bookstore logs --why' reads it.
+// Adds a timestamp, as in the service's own lines, because './bookstore logs --why' parses it.
 void Supervisor::note(const Service& service, const std::string& line) {
   logs_.note(service.spec.name, base::format_rfc3339(clock_.wall_ms()) + " " + line);
 }

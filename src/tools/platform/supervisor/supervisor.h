@@ -28,16 +28,18 @@ inline constexpr base::DurationMs kStableAfterMs = 30'000;
 base::DurationMs next_restart_delay_ms(int64_t& failures, base::DurationMs ran_ms,
                                        base::DurationMs max_ms, base::Random& random);
 
+// Describes how the supervisor starts, restarts and stops one service.
 struct ServiceSpec {
   std::string name;
   ChildSpec child;
   int stop_signal = SIGTERM;
-  base::DurationMs stop_grace_ms = 12'000;  // then last_signal
+  base::DurationMs stop_grace_ms = 12'000;  // time until escalation_signal is sent
   int last_signal = SIGKILL;
-  // Asked by the supervisor's thread before every start and again a little later when it says no:
-  // what is left of the last run may have to end first. Must not block. Empty: always.
+  // Called on the supervisor's thread before every start, and polled until it returns true; used to
+  // wait for processes of a previous run. Must not block. If unset, the service starts immediately.
   std::function<bool()> may_start;
-  // Further arguments, where they depend on what is there at each start. Asked as may_start is.
+  // Returns arguments to append. Called on the supervisor's thread before every start. May be
+  // unset.
   std::function<std::vector<std::string>()> more_arguments;
   base::DurationMs restart_delay_max_ms = kRestartDelayMaxMs;
 };
@@ -45,38 +47,43 @@ struct ServiceSpec {
 enum class ServiceState { kWaiting, kRunning, kStopping, kStopped };
 std::string_view name_of(ServiceState state);
 
+// A snapshot of one service's state.
 struct ServiceView {
   std::string name;
   ServiceState state = ServiceState::kWaiting;
   pid_t pid = -1;
-  int ends = 0;               // how often it ended without being asked to
-  std::string last_exit;      // of the newest of those
-  base::WallMs since_ms = 0;  // of the state
+  int ends = 0;  // exits and failed starts, excluding requested stops
+  std::string last_exit;  // description of the latest unexpected exit
+  base::WallMs since_ms = 0;  // time of the last state change
 };
 
-// Starts processes, restarts those that end with backoff, feeds their output to the log book, stops
-// them. One thread of its own does all of it, and forks, so the children's death signal fires
-// exactly when the supervisor is gone. The methods may be called by any thread.
+// Starts and stops processes, restarts them with backoff when they exit, and passes their output to
+// the LogCollector. A single internal thread forks all children, so their parent-death signal fires
+// exactly when the supervisor ends. The constructor's arguments must outlive it. Thread-safe.
 class Supervisor {
  public:
   Supervisor(LogBook& logs, const base::Clock& clock, base::Random& random);
-  // Kills what still runs.
+  // Kills all running processes with SIGKILL.
   ~Supervisor();
   Supervisor(const Supervisor&) = delete;
   Supervisor& operator=(const Supervisor&) = delete;
 
-  // Called by the supervisor's thread after every change of any state. Set before start().
+  // Sets a listener, which is called on the supervisor's thread, with the lock held, after state
+  // changes. Call it before start().
   void on_change(std::function<void(const std::vector<ServiceView>&)> listener);
 
+  // Adds a service and starts it asynchronously. CHECK-fails on a duplicate name. The methods below
+  // that take a name require one that was passed to start().
   void start(ServiceSpec spec);
   std::vector<ServiceView> services() const;
   ServiceView service(const std::string& name) const;
-  // Waits until `done` says so of a service; false at the deadline.
+  // Blocks until `done` returns true for the service. Returns false if `deadline` passes first.
   bool wait(const std::string& name, const std::function<bool(const ServiceView&)>& done,
             base::Deadline deadline) const;
-  // To the process and all that it has started. False: it does not run now.
+  // Sends `signal` to the process and its descendants. Returns false if it is not running.
   bool signal(const std::string& name, int signal);
-  // Sends each its stop signal and waits until all have ended: at the latest two grace periods on.
+  // Sends each service its stop signal and blocks until all have exited. Escalates to
+  // `escalation_signal` after the grace period, and to SIGKILL 5 s later.
   void stop(const std::vector<std::string>& names);
 
  private:
@@ -121,7 +128,7 @@ class Supervisor {
   std::function<void(const std::vector<ServiceView>&)> listener_;
   std::map<std::string, Service> services_;  // entries are never removed
   bool quit_ = false;
-  bool dirty_ = false;  // a state changed and the listener has not been told
+  bool dirty_ = false;  // a state has changed since the listener was last called
   std::thread thread_;
 };
 

@@ -36,10 +36,10 @@ class SupervisorTest : public testing::Test {
   LogBook logs_{folder_};
 };
 
-// A shell that waits for its standard input would end at once: it is /dev/null. `tail -f` stays.
+// A command that never exits. Reading stdin would not block, because it is /dev/null.
 constexpr char kStays[] = "exec tail -f /dev/null";
 
-TEST_F(SupervisorTest, AKilledServiceIsStartedAgainAndTheOthersAreLeftAlone) {
+TEST_F(SupervisorTest, RestartsKilledServiceAndLeavesOthersRunning) {
   Supervisor supervisor(logs_, clock_, random_);
   supervisor.start(service("victim", kStays));
   supervisor.start(service("other", kStays));
@@ -59,8 +59,7 @@ TEST_F(SupervisorTest, AKilledServiceIsStartedAgainAndTheOthersAreLeftAlone) {
   std::ifstream log(folder_ / "victim.log");
   std::string line;
   std::getline(log, line);
-  EXPECT_THAT(line, testing::MatchesRegex("-- 20.*T.*Z killed by signal 9 .Killed.; starting it "
-                                          "again in .*"));
+  EXPECT_THAT(line, testing::MatchesRegex("-- 20.*T.*Z killed by signal 9 .Killed.; restarting in .*"));
 }
 
 TEST_F(SupervisorTest, StartFailureQuotesErrorLineInsteadOfLastLine) {
@@ -78,7 +77,7 @@ TEST_F(SupervisorTest, StartFailureQuotesErrorLineInsteadOfLastLine) {
             "fraud did not start (exit code 1): ts=T level=error event=stopping reason=wrong_key");
 }
 
-TEST_F(SupervisorTest, AServiceThatCannotRunKeepsItsLastWords) {
+TEST_F(SupervisorTest, KeepsLastLineOfCrashLoopingService) {
   Supervisor supervisor(logs_, clock_, random_);
   supervisor.start(service("broken", "echo the model file is wrong; exit 1"));
   ASSERT_TRUE(supervisor.wait(
@@ -89,7 +88,7 @@ TEST_F(SupervisorTest, AServiceThatCannotRunKeepsItsLastWords) {
   EXPECT_EQ(supervisor.service("broken").state, ServiceState::kStopped);
 }
 
-TEST_F(SupervisorTest, AStoppedServiceIsAskedFirstAndStaysDown) {
+TEST_F(SupervisorTest, StopSendsStopSignalAndDoesNotRestart) {
   Supervisor supervisor(logs_, clock_, random_);
   supervisor.start(service(
       "polite",
@@ -104,7 +103,7 @@ TEST_F(SupervisorTest, AStoppedServiceIsAskedFirstAndStaysDown) {
   EXPECT_EQ(supervisor.service("polite").ends, 0);
 }
 
-TEST_F(SupervisorTest, AServiceThatIgnoresTheRequestIsKilledAfterItsGrace) {
+TEST_F(SupervisorTest, KillsServiceThatIgnoresStopSignalAfterGracePeriod) {
   Supervisor supervisor(logs_, clock_, random_);
   ServiceSpec stubborn =
       service("stubborn", "trap '' TERM; echo up; while :; do read x; done < /dev/zero");
@@ -116,7 +115,7 @@ TEST_F(SupervisorTest, AServiceThatIgnoresTheRequestIsKilledAfterItsGrace) {
   EXPECT_EQ(supervisor.service("stubborn").state, ServiceState::kStopped);
 }
 
-TEST_F(SupervisorTest, NothingStartsBeforeWhatIsLeftOfTheLastRunHasEnded) {
+TEST_F(SupervisorTest, DefersStartUntilCanStartReturnsTrue) {
   Supervisor supervisor(logs_, clock_, random_);
   std::atomic<int> asked = 0;
   ServiceSpec database = service("database", kStays);
@@ -127,7 +126,7 @@ TEST_F(SupervisorTest, NothingStartsBeforeWhatIsLeftOfTheLastRunHasEnded) {
   EXPECT_EQ(asked, 3);
 }
 
-TEST_F(SupervisorTest, ArgumentsThatDependOnWhatIsThereAreAskedForAtEachStart) {
+TEST_F(SupervisorTest, EvaluatesExtraArgumentsOnEachStart) {
   Supervisor supervisor(logs_, clock_, random_);
   std::atomic<int> asked = 0;
   ServiceSpec patient = service("patient", "exit");
@@ -141,7 +140,7 @@ TEST_F(SupervisorTest, ArgumentsThatDependOnWhatIsThereAreAskedForAtEachStart) {
   EXPECT_EQ(supervisor.service("patient").last_exit, "exit code 7");
 }
 
-TEST_F(SupervisorTest, EveryChangeIsToldToTheListener) {
+TEST_F(SupervisorTest, NotifiesListenerOfStateChanges) {
   std::atomic<bool> seen_running = false;
   std::atomic<bool> seen_stopped = false;
   {
